@@ -10,7 +10,7 @@ metadata:
   labels: {{- include "millrace.labels" . | nindent 4 }}
 rules:
   - apiGroups: [ "" ]
-    resources: [ namespaces, services, secrets ]
+    resources: [ namespaces, services, secrets, configmaps ]   # ConfigMaps hold the CAs of BackendTLSPolicies
     verbs: [ list, watch ]
   - apiGroups: [ "" ]
     resources: [ events ]
@@ -25,10 +25,11 @@ rules:
     resources: [ ingresses/status ]
     verbs: [ patch ]
   - apiGroups: [ gateway.networking.k8s.io ]
-    resources: [ gatewayclasses, gateways, httproutes, grpcroutes, tlsroutes, referencegrants ]
+    resources: [ gatewayclasses, gateways, httproutes, grpcroutes, tlsroutes, tcproutes, udproutes, backendtlspolicies, referencegrants ]
     verbs: [ list, watch ]
   - apiGroups: [ gateway.networking.k8s.io ]
-    resources: [ gatewayclasses/status, gateways/status, httproutes/status, grpcroutes/status, tlsroutes/status ]
+    resources: [ gatewayclasses/status, gateways/status, httproutes/status, grpcroutes/status, tlsroutes/status,
+                 tcproutes/status, udproutes/status, backendtlspolicies/status ]
     verbs: [ patch ]
 ---
 apiVersion: rbac.authorization.k8s.io/v1

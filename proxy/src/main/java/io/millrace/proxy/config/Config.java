@@ -61,7 +61,7 @@ public record Config(
     public Set<String> udpPools() {
         return listeners.stream()
                 .filter(listener -> listener.protocol() == Protocol.UDP)
-                .map(ListenerConfig::pool)
+                .flatMap(listener -> listener.pools().stream())
                 .collect(Collectors.toSet());
     }
 }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param binds at least one, resolved; port 0 lets the system choose
  * @param ranges the port ranges that some of the binds were written as
  * @param pool the pool of a tcp or udp listener; null for all others, where a catch-all pool is a route without host and path
- * @param routes empty for tcp and udp, at least one for all others; by host and source alone for tls and tls-passthrough
+ * @param routes empty for tcp and udp, unless it {@link #lacksPool}; at least one for all others; by host and source alone for tls and tls-passthrough
  * @param maxConnections at the same time, 0 = only the limit of the process
  * @param access null where everybody may connect
  * @param timeouts http and https only; the defaults for the others, never null
@@ -117,6 +117,11 @@ public record ListenerConfig(
                 passthrough,
                 silentRefusals,
                 loginHeaders);
+    }
+
+    /** Whether it is a tcp or udp listener to which a feature gives a route, or none, in place of a pool. */
+    public boolean lacksPool() {
+        return protocol.hasOnePool() && pool == null;
     }
 
     /** The names of all pools that it, its routes and their policies use, in a new set. */

@@ -73,8 +73,8 @@ record ListenerSetup(Config config, Pools pools, TlsSetup tls, Told told, RouteC
 
     private UdpSettings udp(ListenerConfig listener) {
         UdpConfig udp = listener.udp();
-        return new UdpSettings(
-                pools.ref(listener.pool()),
+        UdpSettings settings = new UdpSettings(
+                listener.lacksPool() ? null : pools.ref(listener.pool()),
                 clientsOrNull(listener.access()),
                 udp.idleTimeout().toNanos(),
                 udp.responses(),
@@ -82,6 +82,7 @@ record ListenerSetup(Config config, Pools pools, TlsSetup tls, Told told, RouteC
                 new FlowLimits(udp.maxFlows(), udp.maxFlowsPerSource()),
                 told.logOrNull(listener),
                 listener.ranges());
+        return listener.lacksPool() ? settings.routedBy(namesOrNull(listener).unconditionalOrNull()) : settings;
     }
 
     /** Who is let in; null for everybody. */
@@ -103,7 +104,8 @@ record ListenerSetup(Config config, Pools pools, TlsSetup tls, Told told, RouteC
                                         reload ? Reuse.CURRENT : Reuse.ALL,
                                         (route, scope) -> target(listener, route, scope)),
                         listener.silentRefusals(),
-                        passthroughHosts(listener))
+                        passthroughHosts(listener),
+                        !listener.lacksPool())
                 : null;
     }
 

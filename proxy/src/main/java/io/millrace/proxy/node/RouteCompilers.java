@@ -28,6 +28,7 @@ final class RouteCompilers {
     static boolean routesByName(ListenerConfig listener) {
         return listener.protocol() == Protocol.TLS
                 || listener.protocol() == Protocol.TLS_PASSTHROUGH
+                || listener.lacksPool()
                 || !listener.passthrough().isEmpty();
     }
 

@@ -77,6 +77,10 @@ record Shape(NodeConfig node, List<Listener> listeners, Set<Object> traits) {
         Set<Object> traits = new HashSet<>();
         List<Listener> listeners = new ArrayList<>();
         for (ListenerConfig listener : config.listeners()) {
+            if (listener.lacksPool()) {
+                // A file cannot describe it.
+                continue;
+            }
             Map<String, Pool> samples = new HashMap<>();
             List<String> settings = settings(listener);
             // There are countless log patterns, but they share their code.

@@ -13,6 +13,7 @@ import io.millrace.proxy.config.schema.Reading;
 import io.millrace.proxy.config.schema.Section;
 import io.millrace.proxy.config.schema.Spot;
 import io.millrace.proxy.config.schema.Values;
+import io.millrace.proxy.config.tls.BackendTrust;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -113,8 +114,13 @@ public final class Fragments {
         CrossChecks.said(List.of(defaults), ListenerSpec.ACCESS).forEach(access -> AccessSpec.check(access, reading));
     }
 
-    /** A pool without endpoints. Each of its keys replaces that of the defaults, except that timeouts are merged. */
-    public static PoolConfig pool(Map<String, ?> keys, Values defaults, boolean layer4) throws InvalidException {
+    /**
+     * A pool without endpoints. Each of its keys replaces that of the defaults, except that timeouts are merged.
+     *
+     * @param trust only with the key {@code tls}; null for none
+     */
+    public static PoolConfig pool(Map<String, ?> keys, Values defaults, boolean layer4, @Nullable BackendTrust trust)
+            throws InvalidException {
         Reading reading = Reading.untrusted();
         Values own = PoolSpec.discovering(PoolSpec.SECTION.read(node(keys), "", reading), SPOT);
         requireClean(reading);
@@ -122,10 +128,14 @@ public final class Fragments {
         own = own.with(PoolSpec.TIMEOUTS, new Located<>(timeouts, SPOT));
         new PoolChecks(reading).check(List.of(new Located<>(own, SPOT)), null);
         requireClean(reading);
+        if (trust != null) {
+            Values tls = own.of(UpstreamSpec.TLS).with(UpstreamSpec.TRUST, new Located<>(trust, SPOT));
+            own = own.with(UpstreamSpec.TLS, new Located<>(tls, SPOT));
+        }
         return PoolSpec.build(own.over(defaults), !layer4, layer4, null);
     }
 
-    /** The keys of a listener that another can have, on a TCP port with this protocol. It gets no certificate. */
+    /** The keys of a listener that another can have, with this protocol. It gets no certificate. */
     public static Values inheritable(Values listener, Protocol protocol) {
         Values kept =
                 listener.without(Http3Spec.KEY).without(UnixSocketSpec.SOCKET).without(ListenerSpec.TLS);
@@ -157,6 +167,11 @@ public final class Fragments {
                                         .map(bind -> new Located<>(bind, SPOT))
                                         .toList(),
                                 SPOT));
+        if (protocol == Protocol.UDP) {
+            for (Key<?> key : ListenerSpec.CONNECTIONS_ONLY) {
+                listener = listener.without(key);
+            }
+        }
         Values complete = RoutedListeners.complete(listener, SPOT, Reading.untrusted());
         return ListenerSpec.build(
                 Values.NONE, complete, new ListenerRoutes(complete, null), protocol == Protocol.TLS_PASSTHROUGH);

@@ -11,6 +11,7 @@ import io.millrace.proxy.config.schema.Reading;
 import io.millrace.proxy.config.schema.Scalars;
 import io.millrace.proxy.config.schema.Section;
 import io.millrace.proxy.config.schema.Values;
+import io.millrace.proxy.config.tls.BackendTrust;
 import io.millrace.proxy.config.tls.CertificateFiles;
 import io.millrace.proxy.config.tls.PoolTlsConfig;
 import io.millrace.proxy.config.value.FileRef;
@@ -56,6 +57,9 @@ final class UpstreamSpec {
                     ALPN))),
             "off",
             "Use TLS to endpoints; {} enables it with all defaults");
+
+    /** Of {@link #TLS}. No file can set it. */
+    static final Key<BackendTrust> TRUST = Key.optional("trust", null, null, null);
 
     static final Key<UpstreamProtocol> PROTOCOL = Key.withDefault(
             "upstream-protocol",
@@ -108,7 +112,8 @@ final class UpstreamSpec {
                         tls.of(SERVER_NAME),
                         certificateOrNull(tls),
                         tls.of(TlsSpec.PROFILE),
-                        TlsSpec.protocols(tls.items(ALPN)));
+                        TlsSpec.protocols(tls.items(ALPN)),
+                        tls.of(TRUST));
     }
 
     /** Null where none is named, or a file name is invalid. */

@@ -13,6 +13,7 @@ import java.util.List;
  *     address where it has none
  * @param certificate shown to endpoints that ask for one; null for none
  * @param alpn offered on connections that carry the bytes of clients who have agreed on nothing; empty for nothing
+ * @param trust in place of {@code ca}; null for none
  */
 public record PoolTlsConfig(
         boolean verify,
@@ -21,8 +22,20 @@ public record PoolTlsConfig(
         String serverName,
         CertificateFiles certificate,
         TlsProfile profile,
-        List<String> alpn) {
+        List<String> alpn,
+        BackendTrust trust) {
     public PoolTlsConfig {
         alpn = List.copyOf(alpn);
+    }
+
+    public PoolTlsConfig(
+            boolean verify,
+            boolean verifyName,
+            FileRef ca,
+            String serverName,
+            CertificateFiles certificate,
+            TlsProfile profile,
+            List<String> alpn) {
+        this(verify, verifyName, ca, serverName, certificate, profile, alpn, null);
     }
 }

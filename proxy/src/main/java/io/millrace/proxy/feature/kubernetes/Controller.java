@@ -4,6 +4,7 @@ import io.millrace.healthcheck.thread.OnDemandThread;
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.ListenerConfig;
 import io.millrace.proxy.config.PoolConfig;
+import io.millrace.proxy.config.Protocol;
 import io.millrace.proxy.control.ConfigChangeException;
 import io.millrace.proxy.control.NodeContext;
 import io.millrace.proxy.control.NodePart;
@@ -24,7 +25,6 @@ import io.millrace.proxy.feature.kubernetes.status.ApiCalls;
 import io.millrace.proxy.feature.kubernetes.status.StatusWriter;
 import io.millrace.proxy.net.loop.NanoClock;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;
 import java.time.Duration;
@@ -103,6 +103,7 @@ final class Controller implements AutoCloseable {
     private volatile Map<GatewayService.Owner, String> serviceRefusals = Map.of();
     private volatile boolean applied;
     private volatile boolean complete;
+    private volatile boolean lacksPolicies;
 
     private volatile @Nullable String failure;
     private volatile long lastUpdateNanos = NanoClock.now();
@@ -155,7 +156,7 @@ final class Controller implements AutoCloseable {
         // A reload needs the memory of the old results. If it fails, the next update computes them again.
         inputs = current;
         boolean listed = watches.listed();
-        Map<List<InetSocketAddress>, String> problems = new HashMap<>();
+        Map<Machine.Binds, String> problems = new HashMap<>();
         List<ListenerConfig> failing = probe(unbound, problems);
         Machine machine = new Machine(localAddresses, Map.copyOf(problems), serviceRefusals);
         latest = listed ? latest : null;
@@ -193,6 +194,7 @@ final class Controller implements AutoCloseable {
             synchronized (store) {
                 result = translateAll(current, machine);
                 complete = store.isComplete();
+                lacksPolicies = store.shortage().policiesUnknown() && result.needsPolicies();
             }
             // A large translation must not use up the time for the lists.
             deadlineNanos += NanoClock.now() - beganNanos;
@@ -207,18 +209,23 @@ final class Controller implements AutoCloseable {
         }
     }
 
-    /** Whether the last translation had all the objects that it asked for, as far as they fit. */
-    boolean isComplete() {
-        return complete;
+    /** Why the last translation must not replace a node that serves; null if it had all its objects, as far as they fit. */
+    @Nullable
+    String missing() {
+        return !complete
+                ? "cannot list all objects in use in time"
+                : lacksPolicies
+                        ? "the routes of Gateways need the list of backendtlspolicies (expected: the ClusterRole of this version's chart)"
+                        : null;
     }
 
     /** Returns the listeners that cannot be opened, and adds the reasons to {@code problems}. */
-    private List<ListenerConfig> probe(List<ListenerConfig> listeners, Map<List<InetSocketAddress>, String> problems) {
+    private List<ListenerConfig> probe(List<ListenerConfig> listeners, Map<Machine.Binds, String> problems) {
         List<ListenerConfig> failing = new ArrayList<>();
         for (ListenerConfig listener : listeners) {
             String problem = node.bindProblem(listener);
             if (problem != null) {
-                problems.put(listener.binds(), problem);
+                problems.put(new Machine.Binds(listener.binds(), listener.protocol() == Protocol.UDP), problem);
                 failing.add(listener.with(List.of(), null));
             }
         }
@@ -232,7 +239,7 @@ final class Controller implements AutoCloseable {
             warnings = next;
         }
         committed = result;
-        applied = applied || complete;
+        applied = applied || missing() == null;
         failure = null;
         updates.increment();
         StatusWriter running = writer;

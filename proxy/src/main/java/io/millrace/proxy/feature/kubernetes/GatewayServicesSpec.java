@@ -65,7 +65,8 @@ final class GatewayServicesSpec {
     /** A tenant decides whether its Gateway gets a Service, so that must not remove a guard of the Ingress listeners. */
     private static Map<Protocol, Fragments.Defaults> inherit(Values defaults, List<Values> listeners) {
         Map<Protocol, Fragments.Defaults> byProtocol = new EnumMap<>(Protocol.class);
-        for (Protocol protocol : List.of(Protocol.HTTP, Protocol.HTTPS, Protocol.TLS_PASSTHROUGH)) {
+        for (Protocol protocol :
+                List.of(Protocol.HTTP, Protocol.HTTPS, Protocol.TLS_PASSTHROUGH, Protocol.TCP, Protocol.UDP)) {
             Protocol alike = protocol == Protocol.HTTP ? protocol : Protocol.HTTPS;
             Values model = listeners.stream()
                     .min(Comparator.comparing(each -> each.of(ListenerSpec.PROTOCOL) != alike))

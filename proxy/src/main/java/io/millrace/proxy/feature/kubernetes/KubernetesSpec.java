@@ -135,7 +135,14 @@ final class KubernetesSpec {
     private static final Key<Values> LISTENER_DEFAULTS = Key.section(
             "listener-defaults",
             ListenerSpec.SECTION.only(Set.of(
-                    "max-connections", "access", "timeouts", "limits", "forwarded", "proxy-protocol", "access-log")),
+                    "max-connections",
+                    "access",
+                    "timeouts",
+                    "limits",
+                    "forwarded",
+                    "proxy-protocol",
+                    "udp",
+                    "access-log")),
             "Settings of the listeners that Gateways open");
 
     static final Key<Values> KEY = Key.optional(

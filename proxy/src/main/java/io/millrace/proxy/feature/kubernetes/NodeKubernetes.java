@@ -52,8 +52,8 @@ final class NodeKubernetes implements FeaturePart, ConfigExtension, UpgradePart 
                 throw new ConfigChangeException("kubernetes: " + missing);
             }
             Prepared<Config> first = started.translate(file);
-            if (replaces && !started.isComplete()) {
-                throw new ConfigChangeException("kubernetes: cannot list all objects in use in time");
+            if (replaces && started.missing() != null) {
+                throw new ConfigChangeException("kubernetes: " + started.missing());
             }
             return new Prepared<>(
                     first.value(),
@@ -93,7 +93,10 @@ final class NodeKubernetes implements FeaturePart, ConfigExtension, UpgradePart 
         Controller running = controller;
         return running == null || running.applied()
                 ? null
-                : "kubernetes: " + Objects.requireNonNullElse(running.problem(), "applying the first lists");
+                : "kubernetes: "
+                        + Objects.requireNonNullElse(
+                                running.problem(),
+                                Objects.requireNonNullElse(running.missing(), "applying the first lists"));
     }
 
     @Override

@@ -10,6 +10,7 @@ import io.millrace.proxy.feature.kubernetes.gateway.GatewayTranslation;
 import io.millrace.proxy.feature.kubernetes.gateway.PortOwners;
 import io.millrace.proxy.feature.kubernetes.ingress.HealthzRoutes;
 import io.millrace.proxy.feature.kubernetes.ingress.IngressTranslator;
+import io.millrace.proxy.feature.kubernetes.model.BackendTls;
 import io.millrace.proxy.feature.kubernetes.model.Budget;
 import io.millrace.proxy.feature.kubernetes.model.ClosedHosts;
 import io.millrace.proxy.feature.kubernetes.model.Contribution;
@@ -74,6 +75,13 @@ record Translation(
         return new Translation(config.with(config.listeners(), pools), reports, warnings, hosts, services);
     }
 
+    /** Whether it serves a route to whose backends a BackendTLSPolicy could apply. */
+    boolean needsPolicies() {
+        return reports.stream()
+                .anyMatch(each -> BackendTls.appliesTo(each.object().key().kind())
+                        && !each.routes().isEmpty());
+    }
+
     /** Whether it has the same reports and warnings. */
     boolean reportsAs(Translation other) {
         return reports.equals(other.reports) && warnings.equals(other.warnings);
@@ -98,7 +106,9 @@ record Translation(
         gateways.contributions().forEach(assembly::add);
         IngressTranslator.translateAll(inputs, budget, closed).forEach(assembly::add);
         return assembly.finish(
-                gateways.listeners(), inputs.get(new PortOwners.AddTo(owners.record())), gateways.services());
+                gateways.listeners(),
+                inputs.get(new PortOwners.AddTo(owners.record(), gateways.holderLines())),
+                gateways.services());
     }
 
     /** Before the first lists, nobody knows whether a route exists, so the response is 503 and not 404. */

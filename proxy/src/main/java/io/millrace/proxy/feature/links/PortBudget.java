@@ -66,7 +66,8 @@ public final class PortBudget {
 
     private void addListener(ListenerConfig listener) {
         if (listener.protocol() == Protocol.UDP) {
-            flows.merge(listener.pool(), (long) listener.udp().maxFlows(), Long::sum);
+            listener.pools()
+                    .forEach(pool -> flows.merge(pool, (long) listener.udp().maxFlows(), Long::sum));
             return;
         }
         long limit = listener.maxConnections() == 0 ? UNLIMITED : listener.maxConnections();

@@ -1,6 +1,7 @@
 package io.millrace.proxy.net.tls;
 
 import io.millrace.healthcheck.probe.TlsMaterial;
+import io.millrace.proxy.config.tls.BackendTrust;
 import io.millrace.proxy.config.tls.TlsProfile;
 import io.millrace.proxy.net.tls.keys.Identity;
 import io.millrace.proxy.net.tls.keys.Provider;
@@ -11,6 +12,7 @@ import io.netty.handler.ssl.SslProvider;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Gives health checks the TLS that a pool's traffic uses at the moment, so that a check fails where traffic would.
@@ -25,19 +27,27 @@ public record CheckMaterial(ClientTls pool) implements Supplier<TlsMaterial> {
         ClientMaterial current = pool.material();
         Trust trust = current.trustOrNull();
         Identity identity = current.identityOrNull();
+        BackendTrust wanted = pool.plan().config().trust();
         return new TlsMaterial(
                 trust == null || trust.authorities() == null ? List.of() : trust.authorities(),
                 identity == null ? List.of() : identity.chain(),
                 identity == null ? null : identity.key(),
-                new Settings(pool.plan().config().profile(), pool.plan().provider()),
+                new Settings(
+                        pool.plan().config().profile(),
+                        pool.plan().provider(),
+                        wanted != null && wanted.hasNames() ? wanted : null),
                 pool.fallback());
     }
 
-    private record Settings(TlsProfile profile, Provider usual) implements TlsMaterial.Settings {
+    private record Settings(
+            TlsProfile profile, Provider usual, @Nullable BackendTrust withNames) implements TlsMaterial.Settings {
         @Override
         public void apply(SslContextBuilder builder, boolean jdk) {
             Provider provider = jdk ? Provider.JDK : usual;
             Profiles.settle(builder, profile, List.of(), provider);
+            if (withNames != null) {
+                builder.trustManager(Trust.ofBackends(withNames).manager());
+            }
             if (provider == Provider.BORINGSSL) {
                 // Netty frees such a context when it is unreachable, and tasks keep verification off the health loop.
                 builder.sslProvider(SslProvider.OPENSSL).option(OpenSslContextOption.USE_TASKS, true);

@@ -76,6 +76,9 @@ record ClientMaterial(
     }
 
     private static Trust trustOrNull(PoolTlsConfig config, ClientMaterial beforeOrNull, Loading loading) {
+        if (config.trust() != null) {
+            return Trust.ofBackends(config.trust());
+        }
         if (config.ca() != null) {
             Trust before = beforeOrNull == null ? null : beforeOrNull.trustOrNull;
             return Trust.loadOrNull(config.ca(), null, before, loading);

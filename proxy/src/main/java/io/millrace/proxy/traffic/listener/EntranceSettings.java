@@ -66,7 +66,7 @@ public record EntranceSettings(
         if (tls != null) {
             steps.add(new TlsStep(tls, names));
         } else if (names != null) {
-            steps.add(new PassthroughStep(names));
+            steps.add(names.readsHello() ? new PassthroughStep(names) : new RouteStep(names));
         }
         return steps;
     }

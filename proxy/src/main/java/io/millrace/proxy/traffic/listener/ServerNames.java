@@ -22,13 +22,21 @@ import java.util.Map;
  * @param routes by host and source alone
  * @param silentRefusals whether a refused client is disconnected without an alert
  * @param passthroughHosts https only: a host that is passed through, by the label of its route and by the name of its pool
+ * @param readsHello false for tcp and udp, whose clients send no name
  */
-public record ServerNames(RouteTable<Target> routes, boolean silentRefusals, Map<String, String> passthroughHosts) {
+public record ServerNames(
+        RouteTable<Target> routes, boolean silentRefusals, Map<String, String> passthroughHosts, boolean readsHello) {
 
     /** Where a route leads. */
     public record Target(String label, Tally tally, ConnectionAction.Chooser pools) {}
 
     private static final byte[] NO_NAME = new byte[0];
+
+    /** The action of a listener whose route has no match; null if it has no route. */
+    public ConnectionAction.Chooser unconditionalOrNull() {
+        Target route = routeOrNull(null, InetAddress.getLoopbackAddress());
+        return route == null ? null : route.pools();
+    }
 
     /** Null where no route is for the name. */
     Target routeOrNull(String serverNameOrNull, InetAddress client) {

@@ -1,6 +1,6 @@
 package io.millrace.proxy.traffic.policy;
 
-import io.millrace.proxy.backend.pool.Destinations;
+import io.millrace.proxy.backend.pool.FlowChooser;
 import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.backend.pool.PoolRef;
 import io.millrace.proxy.config.policy.ActionConfig;
@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 public interface ConnectionAction extends ActionConfig {
 
     /** Chooses the pool of each connection. Threading: any worker. */
-    interface Chooser extends Destinations {
+    interface Chooser extends FlowChooser {
         /** Null to refuse the connection. */
         @Nullable
         Pool pool(Client client);

@@ -21,6 +21,11 @@ public record Forward(PoolRef pool) implements ProxyAction, ConnectionAction.Cho
     }
 
     @Override
+    public Pool poolOfFlow(int hash) {
+        return pool.get();
+    }
+
+    @Override
     public List<PoolRef> pools() {
         return List.of(pool);
     }

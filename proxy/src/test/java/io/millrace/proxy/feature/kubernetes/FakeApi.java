@@ -33,9 +33,10 @@ public final class FakeApi implements AutoCloseable {
     private final List<Change> changes = new ArrayList<>();
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final HttpServer server;
-    private String failingPaths = "";
+    private volatile String failingPaths = "";
     private final Set<String> refusedPaths = new HashSet<>();
     private int failure;
+    private volatile String policyVersion = "v1";
     private int statusWrites;
 
     public FakeApi() throws IOException {
@@ -125,9 +126,23 @@ public final class FakeApi implements AutoCloseable {
         notifyAll();
     }
 
+    /** Serves BackendTLSPolicies only in this version, and in none if it is empty. */
+    void servePoliciesAs(String version) {
+        policyVersion = version;
+    }
+
+    private String asStored(String path) {
+        if (!path.contains("/backendtlspolicies") || path.matches(failingPaths)) {
+            return path;
+        }
+        return path.contains("/" + policyVersion + "/")
+                ? path.replace("/" + policyVersion + "/", "/v1/")
+                : "/namespaces/none/";
+    }
+
     private void serve(HttpExchange exchange) throws IOException {
         try (exchange) {
-            String path = exchange.getRequestURI().getPath();
+            String path = asStored(exchange.getRequestURI().getPath());
             String query = String.valueOf(exchange.getRequestURI().getQuery());
             Reply reply = reply(
                     exchange.getRequestMethod(),
@@ -171,6 +186,10 @@ public final class FakeApi implements AutoCloseable {
         if (path.matches(failingPaths)) {
             refusedPaths.add(path);
             return new Reply(failure, Map.of("message", "refused"));
+        }
+        if (path.matches("/apis/[^/]+/[^/]+")) {
+            String name = path.endsWith("/" + policyVersion) ? "backendtlspolicies" : "httproutes";
+            return new Reply(200, Map.of("resources", List.of(Map.of("name", name))));
         }
         if ((!path.contains("/namespaces/") || path.endsWith("/configmaps")) && method.equals("GET")) {
             List<ObjectNode> items = byPath.values().stream()

@@ -12,6 +12,7 @@ import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.StringNode;
 
 /** Objects for tests, in YAML. The namespace defaults to {@code shop}. */
 public final class Manifests {
@@ -35,6 +36,10 @@ public final class Manifests {
     }
 
     public static ObjectKey keyOf(JsonNode object) {
+        if (ObjectKind.CONFIG_MAP.isNamedBy(object)
+                && !object.at("/metadata/name").asString().endsWith("-hosts")) {
+            return ObjectKey.of(ObjectKind.CA_CONFIG_MAP, object);
+        }
         return ObjectKey.of(
                 Stream.of(ObjectKind.values())
                         .filter(kind -> kind.isNamedBy(object))
@@ -111,6 +116,28 @@ public final class Manifests {
                 name,
                 "spec: { parentRefs: [ { name: edge, namespace: shop } ], hostnames: [ %s ], rules: [ %s ] }"
                         .formatted(hostnames, rules));
+    }
+
+    /** A TCPRoute or UDPRoute for a Gateway, which is {@code NAMESPACE/NAME}. */
+    public static String portRoute(String protocol, String name, String gateway, String backends) {
+        return object(
+                protocol + "Route",
+                name,
+                "spec: { parentRefs: [ { %s } ], rules: [ { backendRefs: [ %s ] } ] }"
+                        .formatted(names(gateway), backends));
+    }
+
+    /** A BackendTLSPolicy for a Service, or for {@code SERVICE, sectionName: PORT}. */
+    public static String tlsPolicy(String name, String target, String validation) {
+        return object(
+                "BackendTLSPolicy",
+                name,
+                "spec: { targetRefs: [ { group: '', kind: Service, name: %s } ], validation: { %s } }"
+                        .formatted(target, validation));
+    }
+
+    public static String caConfigMap(String name, String pem) {
+        return object("ConfigMap", name, "data: { ca.crt: " + new StringNode(pem) + " }");
     }
 
     /** Allows one kind in {@code shop} to use one kind in the namespace. */

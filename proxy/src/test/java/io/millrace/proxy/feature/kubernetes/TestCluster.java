@@ -116,6 +116,11 @@ public final class TestCluster {
         store.remove(key);
     }
 
+    /** As after a failed watch of BackendTLSPolicies. */
+    void setPoliciesUnknown(boolean isUnknown) {
+        store.setUnknown(ObjectKind.BACKEND_TLS_POLICY, isUnknown);
+    }
+
     Translation translate() {
         return translateWithin(AMPLE_BYTES);
     }

@@ -2,8 +2,10 @@ package io.millrace.proxy.lab.kubernetes;
 
 import io.millrace.proxy.testing.tls.Certificates;
 import io.millrace.proxy.testing.tls.TlsClients;
+import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
@@ -14,6 +16,8 @@ import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.DatagramPacket;
+import io.netty.channel.socket.nio.NioDatagramChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
@@ -28,6 +32,7 @@ import io.netty.handler.codec.http2.Http2FrameCodecBuilder;
 import io.netty.handler.codec.http2.Http2MultiplexHandler;
 import io.netty.handler.codec.http2.Http2StreamFrameToHttpObjectCodec;
 import io.netty.handler.ssl.SslHandler;
+import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.nio.charset.StandardCharsets;
@@ -38,19 +43,22 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import javax.net.ssl.ExtendedSSLSession;
+import javax.net.ssl.SNIHostName;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import tools.jackson.databind.JsonNode;
 
 /**
- * A backend with HTTP/1.1, h2c and gRPC on ports 3000 and 3001, and HTTPS on 8443.
+ * A backend with HTTP/1.1, h2c and gRPC on ports 3000 and 3001, and HTTPS on 8443. It replies to a datagram on
+ * port 53 or 8080 with the name of its app.
  *
  * <p>A response names the pod in {@code app}, {@code pod} and {@code zone}. It repeats the request in {@code seen-target},
  * {@code seen-version} and {@code seen-HEADER}. A gRPC reply is the app's name. The request header {@code reply-NAME}
  * adds the response header NAME, and {@code delay-millis} delays the response.
  */
 final class EchoPod implements Pod {
-    static final X509Bundle CERTIFICATE = Certificates.ecdsa("echo.example.com");
+    static final X509Bundle CERTIFICATE = certificate();
 
     private static final int TLS_PORT = 8443;
     private static final SSLContext TLS = tls();
@@ -70,6 +78,15 @@ final class EchoPod implements Pod {
         this.app = pod.at("/metadata/labels/app").asString();
         this.address = address;
         this.zone = zone;
+        for (int port : new int[] {53, 8080}) {
+            channels.add(new Bootstrap()
+                    .group(LOOP)
+                    .channel(NioDatagramChannel.class)
+                    .handler(new DatagramResponder())
+                    .bind(address, port)
+                    .syncUninterruptibly()
+                    .channel());
+        }
         for (int port : new int[] {3000, 3001, TLS_PORT}) {
             channels.add(new ServerBootstrap()
                     .group(LOOP)
@@ -78,6 +95,23 @@ final class EchoPod implements Pod {
                     .bind(address, port)
                     .syncUninterruptibly()
                     .channel());
+        }
+    }
+
+    /** With the names that the Gateway API's policies expect. */
+    private static X509Bundle certificate() {
+        try {
+            return new CertificateBuilder()
+                    .ecp256()
+                    .subject("CN=echo")
+                    .addExtendedKeyUsageServerAuth()
+                    .addSanDnsName("echo.example.com")
+                    .addSanDnsName("abc.example.com")
+                    .addSanDnsName("other.example.com")
+                    .addSanUriName("spiffe://abc.example.com/test-identity")
+                    .buildIssuedBy(Certificates.authority());
+        } catch (Exception e) {
+            throw new IllegalStateException(e);
         }
     }
 
@@ -103,6 +137,7 @@ final class EchoPod implements Pod {
         if (secure) {
             SSLEngine engine = TLS.createSSLEngine();
             engine.setUseClientMode(false);
+            engine.setHandshakeApplicationProtocolSelector((_, offered) -> offered.equals(List.of("h2")) ? "h2" : "");
             channel.pipeline().addLast(new SslHandler(engine));
         }
         channel.pipeline().addLast(new VersionDetector());
@@ -145,6 +180,14 @@ final class EchoPod implements Pod {
         return true;
     }
 
+    private final class DatagramResponder extends SimpleChannelInboundHandler<DatagramPacket> {
+        @Override
+        protected void channelRead0(ChannelHandlerContext context, DatagramPacket request) {
+            var unused = context.writeAndFlush(
+                    new DatagramPacket(Unpooled.copiedBuffer(app, StandardCharsets.US_ASCII), request.sender()));
+        }
+    }
+
     private final class VersionDetector extends ByteToMessageDecoder {
         @Override
         protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
@@ -180,6 +223,12 @@ final class EchoPod implements Pod {
             HttpHeaders headers =
                     response.headers().add("app", app).add("pod", name).add("zone", zone);
             headers.add("seen-target", request.uri()).add("seen-version", version);
+            SslHandler tls = context.pipeline().get(SslHandler.class);
+            if (tls != null) {
+                ((ExtendedSSLSession) tls.engine().getSession())
+                        .getRequestedServerNames()
+                        .forEach(sni -> headers.add("sni", ((SNIHostName) sni).getAsciiName()));
+            }
             for (Map.Entry<String, String> header : request.headers()) {
                 String key = header.getKey();
                 headers.add(

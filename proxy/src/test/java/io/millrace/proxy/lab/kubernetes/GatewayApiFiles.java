@@ -2,6 +2,7 @@ package io.millrace.proxy.lab.kubernetes;
 
 import static io.millrace.proxy.lab.kubernetes.Eventually.eventually;
 
+import io.millrace.proxy.testing.tls.Certificates;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,16 +37,27 @@ final class GatewayApiFiles {
         return objects;
     }
 
-    /** Creates the Secrets that the manifests name but do not contain. */
+    /** Creates the Secrets and ConfigMaps that the manifests name but do not contain. */
     static void installSecrets(ApiClient api) {
         api.apply(Scenario.INFRA, Manifests.tlsSecret("tls-validity-checks-certificate", Scenario.CERTIFICATE));
         api.apply(Scenario.INFRA, Manifests.tlsSecret("tls-terminate-checks-certificate", Scenario.CERTIFICATE));
+        api.apply(Scenario.INFRA, Manifests.caConfigMap("tls-checks-ca-certificate", Certificates.authority()));
+        api.apply(
+                Scenario.INFRA, Manifests.caConfigMap("mismatch-ca-certificate", Certificates.newAuthority("unused")));
         api.apply("gateway-conformance-web-backend", Manifests.tlsSecret("certificate", Scenario.FOREIGN_CERTIFICATE));
     }
 
     static void installCrds(ApiClient api) throws Exception {
-        for (String resource :
-                List.of("gatewayclasses", "gateways", "httproutes", "grpcroutes", "tlsroutes", "referencegrants")) {
+        for (String resource : List.of(
+                "gatewayclasses",
+                "gateways",
+                "httproutes",
+                "grpcroutes",
+                "tlsroutes",
+                "tcproutes",
+                "udproutes",
+                "backendtlspolicies",
+                "referencegrants")) {
             api.apply(
                     "",
                     read("crds/gateway.networking.k8s.io_" + resource + ".yaml").get(0));

@@ -51,6 +51,8 @@ class GatewayApiIT {
         FilterCases.addTo(CASES);
         GrpcCases.addTo(CASES);
         TlsCases.addTo(CASES);
+        PortRouteCases.addTo(CASES);
+        BackendTlsCases.addTo(CASES);
     }
 
     @TempDir
@@ -66,7 +68,7 @@ class GatewayApiIT {
     @Test
     void noCoreCaseIsMissing() throws IOException {
         JsonNode index = GatewayApiFiles.index();
-        Map.of("core-http", 37, "core-grpc", 4, "core-tls", 9)
+        Map.of("core-http", 37, "core-grpc", 4, "core-tls", 9, "core-tcp", 8, "core-udp", 9)
                 .forEach((group, size) -> assertThat(
                                 index.get(group).propertyStream().map(Map.Entry::getKey))
                         .as(group)
@@ -88,13 +90,26 @@ class GatewayApiIT {
         Scenario scenario = new Scenario(CLUSTER.get(), balancers, objects);
         try {
             scenario.apply();
+            if (!scenario.names("Deployment").isEmpty()) {
+                CLUSTER.get().awaitRollouts();
+            }
             CASES.get(name).check(scenario);
         } catch (AssertionError | IOException e) {
             throw new AssertionError(name + ": " + e.getMessage(), e);
         } finally {
+            stopPods(scenario);
             scenario.remove();
         }
         OwnNetwork.report(name + " passed");
+    }
+
+    /** The cluster has no garbage collector, and a pod stops only when no route leads to it. */
+    private static void stopPods(Scenario s) throws Exception {
+        if (!s.names("Deployment").isEmpty()) {
+            s.names("Route").forEach(route -> s.delete("Route", route));
+            s.names("Deployment").forEach(name -> s.patch("Deployment", name, "spec: { replicas: 0 }"));
+            CLUSTER.get().awaitRollouts();
+        }
     }
 
     @Test
@@ -147,6 +162,51 @@ class GatewayApiIT {
         } finally {
             api.patch(published, patch.formatted("null", "null"));
         }
+        s.remove();
+    }
+
+    @Test
+    void withTheRightsOfTheLastReleaseANewPodSendsNoPlainTextAndIsNotReady() throws Exception {
+        CLUSTER.run();
+        LabCluster cluster = CLUSTER.get();
+        ApiServer api = cluster.api();
+        String role = "/apis/rbac.authorization.k8s.io/v1/clusterroles/millrace:%s:%s"
+                .formatted(Helm.NAMESPACE, Helm.RELEASE);
+        String pods = "/api/v1/namespaces/" + Helm.NAMESPACE + "/pods";
+        String rules = "rules: " + api.get(role).get("rules");
+        Scenario s = new Scenario(cluster, balancers, GatewayApiFiles.ofCase("BackendTLSPolicy"));
+        s.apply();
+        s.allValid();
+        List<ChartPod> before = cluster.kubelet().proxies();
+        api.patch(role, rules.replaceAll("tcproutes|udproutes|backendtlspolicies|configmaps", "nothing"));
+        try {
+            api.delete(pods + "/"
+                    + Manifests.name(Manifests.find(
+                            api.get(pods).get("items"),
+                            "/status/podIP",
+                            before.get(1).address())));
+            Eventually.eventually(() -> {
+                cluster.kubelet().sync();
+                String address = api.get(pods).findValuesAsString("podIP").stream()
+                        .filter(each ->
+                                before.stream().noneMatch(pod -> pod.address().equals(each)))
+                        .findFirst()
+                        .orElseThrow(() -> new AssertionError("no new pod"));
+                new Client(address, 80, false).expect("abc.example.com/backendtlspolicy -> 500");
+                assertThat(new Client(address, 9900, false)
+                                .send(address + "/ready")
+                                .status())
+                        .isEqualTo(503);
+            });
+            before.get(0).http().expect("abc.example.com/backendtlspolicy -> tls-backend");
+        } finally {
+            api.patch(role, rules);
+        }
+        cluster.awaitRollouts();
+        for (ChartPod pod : cluster.kubelet().proxies()) {
+            Eventually.eventually(() -> pod.http().expect("abc.example.com/backendtlspolicy -> tls-backend"));
+        }
+
         s.remove();
     }
 

@@ -213,12 +213,8 @@ class LifeCycleIT {
     void theServiceAccountHasTheRightsThatItUsesAndNoWriteAccess() throws Exception {
         assertThat(api().auditLog()).isNotEmpty().noneMatch(call -> call.endsWith(" 403"));
         JsonApi account = new JsonApi(ApiServer.URL, api().token(Helm.NAMESPACE, Helm.RELEASE));
-        for (String path : List.of(
-                "/api/v1/pods",
-                "/api/v1/configmaps",
-                "/api/v1/namespaces/millrace/configmaps",
-                "/api/v1/nodes",
-                LEASE + "-other")) {
+        for (String path : List.of("/api/v1/pods", "/api/v1/nodes", LEASE + "-other")) {
+
             assertThat(account.status(path)).as(path).isEqualTo(403);
         }
         for (String path : List.of(SECRET, INGRESSES + "shop", "/api/v1/namespaces/shop/services/shop")) {

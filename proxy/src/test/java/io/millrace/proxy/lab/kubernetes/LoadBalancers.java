@@ -2,6 +2,7 @@ package io.millrace.proxy.lab.kubernetes;
 
 import io.millrace.proxy.lab.Shell;
 import java.io.IOException;
+import java.util.Locale;
 import java.util.stream.Collectors;
 import tools.jackson.databind.JsonNode;
 
@@ -76,9 +77,10 @@ final class LoadBalancers {
     private static String rules(JsonNode service, String address, JsonNode pod) {
         return service.at("/spec/ports")
                 .valueStream()
-                .map(port -> "ip daddr %s tcp dport %s dnat to %s:%s\n"
+                .map(port -> "ip daddr %s %s dport %s dnat to %s:%s\n"
                         .formatted(
                                 address,
+                                port.get("protocol").asString().toLowerCase(Locale.ROOT),
                                 port.get("port"),
                                 pod.at("/addresses/0").asString(),
                                 port.get("targetPort")))

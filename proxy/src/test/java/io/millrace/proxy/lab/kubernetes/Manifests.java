@@ -45,7 +45,7 @@ final class Manifests {
         return (version.contains("/") ? "/apis/" : "/api/")
                 + version
                 + (CLUSTER_SCOPED.contains(kind) ? "/" : "/namespaces/" + namespace + "/")
-                + kind.toLowerCase(Locale.ROOT)
+                + kind.toLowerCase(Locale.ROOT).replace("policy", "policie")
                 + (kind.endsWith("s") ? "es/" : "s/")
                 + name(object);
     }
@@ -56,6 +56,11 @@ final class Manifests {
                 .filter(each -> each.at(pointer).asString().equals(value))
                 .findFirst()
                 .orElseThrow(() -> new AssertionError("no item with " + pointer + " " + value + " in " + list));
+    }
+
+    static String caConfigMap(String name, X509Bundle authority) {
+        return "{ apiVersion: v1, kind: ConfigMap, metadata: { name: %s }, data: { ca.crt: %s } }"
+                .formatted(name, new StringNode(authority.getCertificatePEM()));
     }
 
     static String tlsSecret(String name, X509Bundle certificate) {

@@ -54,7 +54,7 @@ final class Scenario {
         this.api = api;
         this.backends = backends;
         this.standIns = standIns;
-        this.objects = objects;
+        this.objects = new ArrayList<>(objects);
     }
 
     /** A case whose routes are all valid, with a {@link Client#expect table} for the Gateway {@code same-namespace}. */
@@ -85,6 +85,23 @@ final class Scenario {
         eventually(() -> assertThat(api.get(LoadBalancers.SERVICES).findValuesAsString(GatewayService.OWNER))
                 .map(owner -> owner.split("/", -1)[1])
                 .containsExactlyInAnyOrder("all-namespaces", "backend-namespaces"));
+    }
+
+    /** Applies further objects, which are removed with the case. */
+    void add(String yaml) {
+        for (JsonNode object : Manifests.parse(yaml)) {
+            objects.add(object);
+            api.apply(INFRA, object);
+        }
+    }
+
+    /** Waits until the policy has these conditions for the Gateway. */
+    void policy(String name, String gateway, String... conditions) throws Exception {
+        await("BackendTLSPolicy", name, policy -> {
+            JsonNode ancestor = Manifests.find(policy.at("/status/ancestors"), "/ancestorRef/name", gateway);
+            assertThat(ancestor.get("controllerName").asString()).isEqualTo(LabCluster.CONTROLLER);
+            assertConditions(policy, ancestor, conditions);
+        });
     }
 
     void patch(String kind, String name, String patch) {
@@ -252,11 +269,16 @@ final class Scenario {
 
     /** Checks a split of 70 to 30, within six standard deviations of a random choice. */
     static void assertSeventyToThirty(Callable<String> request, String larger, String smaller) throws Exception {
+        assertSeventyToThirty(1000, request, larger, smaller);
+    }
+
+    static void assertSeventyToThirty(int samples, Callable<String> request, String larger, String smaller)
+            throws Exception {
         Map<String, Integer> counts = new HashMap<>();
-        for (int i = 0; i < 1000; i++) {
+        for (int i = 0; i < samples; i++) {
             counts.merge(request.call(), 1, Integer::sum);
         }
         assertThat(counts).containsOnlyKeys(larger, smaller);
-        assertThat(counts.get(larger)).isBetween(613, 787);
+        assertThat(Math.abs(counts.get(larger) - 0.7 * samples)).isLessThan(Math.ceil(6 * Math.sqrt(0.21 * samples)));
     }
 }

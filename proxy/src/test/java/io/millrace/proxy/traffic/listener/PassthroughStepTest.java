@@ -25,7 +25,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(CleanState.class)
 class PassthroughStepTest {
 
-    private static final ServerNames NO_ROUTES = new ServerNames(new RouteTable<>(List.of()), false, Map.of());
+    private static final ServerNames NO_ROUTES = new ServerNames(new RouteTable<>(List.of()), false, Map.of(), true);
     private static final int LARGE = Greeting.MAX_LARGE;
     private static final int SPARE = 4 * LARGE;
 

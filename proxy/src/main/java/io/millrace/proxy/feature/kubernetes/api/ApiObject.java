@@ -19,6 +19,7 @@ public final class ApiObject {
                     object -> object.seniority)
             .thenComparing(object -> object.key.kind());
 
+    private static final long PARSED_CA_FACTOR = 4;
     private static final long HOST_BYTES = 2560;
     private static final long ENTRY_BYTES = 1280;
     private static final long REFERENCE_BYTES = 512;
@@ -57,6 +58,7 @@ public final class ApiObject {
                 // A parsed CRL takes many times its length.
                 + 12L * whole.at("/data/ca.crl").asString("").length()
                 + snippetBytes(whole.at("/metadata/annotations"))
+                + (key.kind() == ObjectKind.CA_CONFIG_MAP ? PARSED_CA_FACTOR * json.length() : 0)
                 + REFERENCE_BYTES
                         * aliases.chars()
                                 .filter(each -> each == ',' || each <= ' ')
@@ -125,7 +127,9 @@ public final class ApiObject {
                         .mapToLong(rule -> ruleBytes(rule, spec.has("defaultBackend") || spec.has("outline")))
                         .sum();
             case GATEWAY -> HOST_BYTES * spec.path("listeners").size();
-            case HTTP_ROUTE, GRPC_ROUTE, TLS_ROUTE ->
+            case BACKEND_TLS_POLICY ->
+                ENTRY_BYTES * (1L + spec.path("targetRefs").size());
+            case HTTP_ROUTE, GRPC_ROUTE, TLS_ROUTE, TCP_ROUTE, UDP_ROUTE ->
                 ENTRY_BYTES
                                 * (spec.path("parentRefs").size()
                                         + spec.path("hostnames").size())

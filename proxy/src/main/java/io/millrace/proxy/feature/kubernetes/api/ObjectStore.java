@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -43,9 +44,18 @@ public final class ObjectStore {
      * The used objects that did not fit.
      *
      * @param ignored the first of them
-     * @param incompleteNamespaces those with an Ingress in use of which not even the outline is stored
+     * @param lost by kind, the namespaces with an object in use of which not even the outline is stored
+     * @param policiesUnknown whether there may be BackendTLSPolicies that the API server has not sent
      */
-    public record Shortage(Set<ObjectKey> ignored, Set<String> incompleteNamespaces) {}
+    public record Shortage(Set<ObjectKey> ignored, Map<ObjectKind, Set<String>> lost, boolean policiesUnknown) {
+        public Set<String> incompleteNamespaces() {
+            return lost.getOrDefault(ObjectKind.INGRESS, Set.of());
+        }
+
+        public boolean lacks(ObjectKind kind, String namespace) {
+            return lost.getOrDefault(kind, Set.of()).contains(namespace);
+        }
+    }
 
     /** One reader's position in the recent changes. */
     public final class Cursor {
@@ -79,8 +89,11 @@ public final class ObjectStore {
     private final Allowance quota;
     private final Allowance outlineQuota;
 
-    /** Namespaces that have lost an Ingress whose key did not fit into {@link #ignored}. */
-    private final Set<String> untracked = new HashSet<>();
+    /** Namespaces that have lost an object whose key did not fit into {@link #ignored}. */
+    private final Set<Group> untracked = new HashSet<>();
+
+    private final Map<ObjectKind, String> apiVersions = new EnumMap<>(ObjectKind.class);
+    private boolean policiesUnknown;
 
     private final Change[] recent = new Change[1024];
     private long changeCount;
@@ -98,10 +111,14 @@ public final class ObjectStore {
 
     /**
      * Adds or replaces an object. One that does not fit counts as deleted, because its old version may allow too much. An
-     * Ingress or a route in use leaves its outline, because others would get its requests without its guards.
+     * Ingress, route or policy in use leaves its outline, because its requests would otherwise lose its guards.
      */
     public synchronized void put(ObjectKind kind, JsonNode whole) {
         ObjectKey key = ObjectKey.of(kind, whole);
+        if (kind == ObjectKind.CA_CONFIG_MAP && !whole.path("data").has("ca.crt")) {
+            remove(key);
+            return;
+        }
         if (outlines.contains(key)) {
             remove(key);
         }
@@ -133,13 +150,16 @@ public final class ObjectStore {
         if (ignored.size() < MAX_IGNORED) {
             ignored.add(key);
         }
-        if (key.kind() == ObjectKind.INGRESS || key.kind().isRoute()) {
+        if (key.kind() == ObjectKind.INGRESS
+                || key.kind() == ObjectKind.BACKEND_TLS_POLICY
+                || key.kind().isRoute()) {
             JsonNode outline = RelevantFields.outline(whole);
             if (put(new ApiObject(key, outline, null), outline, outlineQuota)) {
                 outlines.add(key);
-            } else if (key.kind() == ObjectKind.INGRESS && !ignored.contains(key)) {
-                untracked.add(key.namespace());
             }
+        }
+        if (!outlines.contains(key) && !ignored.contains(key)) {
+            untracked.add(new Group(key.kind(), key.namespace()));
         }
         revisions.merge(key.kind(), 1L, Long::sum);
     }
@@ -252,6 +272,23 @@ public final class ObjectStore {
         return usage.isComplete();
     }
 
+    /** Sets whether the server may have objects of a kind that it has not sent. Only missing policies would open anything. */
+    public synchronized void setUnknown(ObjectKind kind, boolean isUnknown) {
+        if (kind == ObjectKind.BACKEND_TLS_POLICY && policiesUnknown != isUnknown) {
+            policiesUnknown = isUnknown;
+            revisions.merge(kind, 1L, Long::sum);
+        }
+    }
+
+    synchronized void setApiVersion(ObjectKind kind, String apiVersion) {
+        apiVersions.put(kind, apiVersion);
+    }
+
+    /** The one in which the server sends the kind. */
+    public synchronized String apiVersion(ObjectKind kind) {
+        return apiVersions.getOrDefault(kind, kind.apiVersion());
+    }
+
     public synchronized Cursor newCursor() {
         return new Cursor();
     }
@@ -301,11 +338,16 @@ public final class ObjectStore {
     }
 
     public synchronized Shortage shortage() {
-        Set<String> namespaces = new HashSet<>(untracked);
-        namespaces.addAll(usage.awaitingIngresses());
+        Set<Group> lost = new HashSet<>(untracked);
+        usage.awaitingIngresses().forEach(namespace -> lost.add(new Group(ObjectKind.INGRESS, namespace)));
         ignored.stream()
-                .filter(key -> key.kind() == ObjectKind.INGRESS && !outlines.contains(key))
-                .forEach(key -> namespaces.add(key.namespace()));
-        return new Shortage(Set.copyOf(ignored), namespaces);
+                .filter(key -> !outlines.contains(key))
+                .forEach(key -> lost.add(new Group(key.kind(), key.namespace())));
+        return new Shortage(
+                Set.copyOf(ignored),
+                lost.stream()
+                        .collect(Collectors.groupingBy(
+                                Group::kind, Collectors.mapping(Group::name, Collectors.toSet()))),
+                policiesUnknown);
     }
 }

@@ -26,10 +26,18 @@ final class RelevantFields {
             case SECRET -> secret(whole);
             case SERVICE -> service(whole, before);
             case CONFIG_MAP -> copy(whole, "/data");
+            case CA_CONFIG_MAP -> copy(whole, "/data/ca.crt");
             case ENDPOINT_SLICE -> slice(whole, before);
             case INGRESS, INGRESS_CLASS -> withAnnotations(whole, "ingress", copy(whole, "/spec"));
             case GATEWAY -> copy(whole, "/spec", "/status/addresses");
-            case GATEWAY_CLASS, HTTP_ROUTE, GRPC_ROUTE, TLS_ROUTE, REFERENCE_GRANT -> copy(whole, "/spec");
+            case GATEWAY_CLASS,
+                    HTTP_ROUTE,
+                    GRPC_ROUTE,
+                    TLS_ROUTE,
+                    TCP_ROUTE,
+                    UDP_ROUTE,
+                    BACKEND_TLS_POLICY,
+                    REFERENCE_GRANT -> copy(whole, "/spec");
         };
     }
 
@@ -46,7 +54,7 @@ final class RelevantFields {
         return withAnnotations(whole, "millrace.io/", kept);
     }
 
-    /** An Ingress or a route with only its class, parents and hosts, and the mark {@code spec.outline}. */
+    /** An Ingress, route or policy with only its class, parents, hosts and targets, and the mark {@code spec.outline}. */
     static JsonNode outline(JsonNode whole) {
         ObjectNode kept = copy(
                 whole,
@@ -63,6 +71,8 @@ final class RelevantFields {
                 "/spec/defaultBackend",
                 "/spec/parentRefs",
                 "/spec/hostnames",
+                "/spec/targetRefs",
+                "/spec/targetRef",
                 "/status");
         ArrayNode rules = kept.withObject("/spec").put("outline", true).putArray("rules");
         whole.at("/spec/rules").forEach(rule -> rules.add(copy(rule, "/host")));

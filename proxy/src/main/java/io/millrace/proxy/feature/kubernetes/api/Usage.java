@@ -45,15 +45,16 @@ final class Usage {
 
     boolean isUsed(ApiObject object) {
         return switch (object.key().kind()) {
-            case CONFIG_MAP -> true;
+            // A route that comes before the next list would not see a policy that was left out.
+            case CONFIG_MAP, BACKEND_TLS_POLICY -> true;
             case INGRESS_CLASS, GATEWAY_CLASS -> object.key().name().equals(className);
             case INGRESS, GATEWAY ->
                 object.className().isEmpty()
                         ? isDefaultClass()
                         : object.className().equals(className);
-            case HTTP_ROUTE, GRPC_ROUTE, TLS_ROUTE ->
+            case HTTP_ROUTE, GRPC_ROUTE, TLS_ROUTE, TCP_ROUTE, UDP_ROUTE ->
                 object.parents().map(stored).anyMatch(parent -> parent != null && isUsed(parent.object()));
-            case NAMESPACE, SERVICE, SECRET, ENDPOINT_SLICE, REFERENCE_GRANT -> isRead.test(object);
+            case NAMESPACE, SERVICE, SECRET, CA_CONFIG_MAP, ENDPOINT_SLICE, REFERENCE_GRANT -> isRead.test(object);
         };
     }
 

@@ -32,7 +32,8 @@ import tools.jackson.databind.JsonNode;
 public final class Watches implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(Watches.class);
-    private static final int NOT_FOUND = 404;
+    static final int NOT_FOUND = 404;
+    private static final int FORBIDDEN = 403;
     private static final Duration LIST_TIMEOUT = Duration.ofSeconds(90);
 
     /** A server that has gone silent is noticed when a watch does not end after this time. */
@@ -56,7 +57,7 @@ public final class Watches implements AutoCloseable {
     private final LongSupplier clock;
     private final Runnable onChange;
     private final Runnable onEvent;
-    private final OutdatedCrds outdatedCrds;
+    private final UnwatchedKinds unwatched;
     private final List<OfKind> all;
     private final AtomicInteger recoveries = new AtomicInteger();
     private final CountDownLatch firstAttempts = new CountDownLatch(ObjectKind.values().length);
@@ -79,17 +80,17 @@ public final class Watches implements AutoCloseable {
         this.clock = clock;
         this.onChange = onChange;
         this.onEvent = onEvent;
-        this.outdatedCrds = new OutdatedCrds(clients, server);
+        this.unwatched = new UnwatchedKinds(clients, server);
         this.all = Stream.of(ObjectKind.values())
-                .map(kind -> new OfKind(kind, target(kind, configMap), clients, server))
+                .map(kind -> new OfKind(kind, configMap, clients, server))
                 .toList();
     }
 
-    private static String target(ObjectKind kind, ObjectKey configMap) {
+    private static String target(ObjectKind kind, String apiVersion, ObjectKey configMap) {
         return switch (kind) {
             case SECRET -> kind.path("") + WITHOUT_UNUSED_SECRETS;
             case CONFIG_MAP -> kind.path(configMap.namespace()) + "?fieldSelector=metadata.name%3D" + configMap.name();
-            default -> kind.path("");
+            default -> kind.path("", apiVersion);
         };
     }
 
@@ -132,9 +133,9 @@ public final class Watches implements AutoCloseable {
                 .orElse(listed() ? null : "waiting for the first lists from the API server");
     }
 
-    /** One line for each kind whose CRD is too old. */
+    /** One line for each kind whose CRD is too old, or that may not be listed. */
     public Stream<String> warnings() {
-        return outdatedCrds.warnings();
+        return unwatched.warnings();
     }
 
     @Override
@@ -147,7 +148,7 @@ public final class Watches implements AutoCloseable {
 
     private final class OfKind implements KubernetesWatch.Sink {
         final ScheduledExecutorService thread;
-        final KubernetesWatch watch;
+        volatile KubernetesWatch watch;
         volatile boolean listed;
         volatile @Nullable String problem;
 
@@ -155,21 +156,30 @@ public final class Watches implements AutoCloseable {
         volatile int recoveriesTried;
 
         private final ObjectKind kind;
+
+        /** One for each of the kind's API versions. */
+        private final List<KubernetesWatch> versions;
+
         private final RandomGenerator random = new SplittableRandom(Seeds.next());
 
         /** During a list, the objects that it has not had yet. */
         private Set<ObjectKey> unseen = new HashSet<>();
 
         private boolean attempted;
+        private boolean wasServed;
         private boolean listing;
         private int failures;
         private int misses;
         private long retryIgnoredNanos = clock.getAsLong() + RETRY_IGNORED_NANOS;
 
-        OfKind(ObjectKind kind, String target, RegistryClients clients, RegistryServer server) {
+        OfKind(ObjectKind kind, ObjectKey configMap, RegistryClients clients, RegistryServer server) {
             this.kind = kind;
             this.thread = OnDemandThread.named("millrace-kubernetes-" + kind.title());
-            this.watch = new KubernetesWatch(clients, server, target, LIST_TIMEOUT, WATCH_TIME, this);
+            this.versions = kind.apiVersions().stream()
+                    .map(each -> new KubernetesWatch(
+                            clients, server, target(kind, each, configMap), LIST_TIMEOUT, WATCH_TIME, this))
+                    .toList();
+            this.watch = versions.getFirst();
         }
 
         void poll() {
@@ -180,11 +190,13 @@ public final class Watches implements AutoCloseable {
             try {
                 listing = false;
                 retryIgnored();
-                next();
+                nextOfAnyVersion();
+                wasServed = true;
+                store.setUnknown(kind, false);
                 // A server that lists but refuses to watch must get the back-off too.
                 failures = listing ? failures : 0;
                 misses = 0;
-                outdatedCrds.onWatched(kind);
+                unwatched.onWatched(kind);
                 if (problem != null) {
                     recoveries.incrementAndGet();
                 }
@@ -204,6 +216,26 @@ public final class Watches implements AutoCloseable {
             }
             (revision != store.revision(kind) || wasListed != listed ? onChange : onEvent).run();
             var unused = thread.schedule(this::poll, pauseNanos, TimeUnit.NANOSECONDS);
+        }
+
+        /** A CRD can be replaced with one of another version at any time. */
+        private void nextOfAnyVersion() throws IOException, InterruptedException {
+            for (int left = versions.size() - 1; ; left--) {
+                try {
+                    next();
+                    return;
+                } catch (RegistryClients.StatusException e) {
+                    if (e.status() != NOT_FOUND) {
+                        throw e;
+                    }
+                    int index = (versions.indexOf(watch) + 1) % versions.size();
+                    watch = versions.get(index);
+                    store.setApiVersion(kind, kind.apiVersions().get(index));
+                    if (left == 0) {
+                        throw e;
+                    }
+                }
+            }
         }
 
         private void next() throws IOException, InterruptedException {
@@ -230,16 +262,18 @@ public final class Watches implements AutoCloseable {
         }
 
         private void onFailure(Throwable failure) {
-            boolean noCrd = kind.isOptional()
-                    && failure instanceof RegistryClients.StatusException e
-                    && e.status() == NOT_FOUND;
-            if (noCrd && (store.count(kind) == 0 || ++misses >= MISSES_UNTIL_REMOVED)) {
-                beginList();
-                endList();
-                problem = null;
-                outdatedCrds.onMissing(kind, clock.getAsLong());
+            int status = failure instanceof RegistryClients.StatusException e ? e.status() : 0;
+            if (status == NOT_FOUND
+                    && kind.isOptional()
+                    && (store.count(kind) == 0 || ++misses >= MISSES_UNTIL_REMOVED)) {
+                listNothing(false);
+                unwatched.onMissing(kind, clock.getAsLong());
                 return;
             }
+            if (status == FORBIDDEN && kind.mayBeForbidden() && !wasServed && toleratesRefusal()) {
+                return;
+            }
+            store.setUnknown(kind, true);
             String text = "cannot watch " + kind.title() + " objects: "
                     + Refused.printable(
                             String.valueOf(failure instanceof IOException ? failure.getMessage() : failure));
@@ -248,6 +282,31 @@ public final class Watches implements AutoCloseable {
                 LOG.warn("kubernetes: {}", text);
             }
             problem = text;
+        }
+
+        private boolean toleratesRefusal() {
+            try {
+                boolean isInstalled = unwatched.isInstalled(kind);
+                listNothing(isInstalled);
+                if (isInstalled) {
+                    unwatched.onForbidden(kind);
+                } else {
+                    unwatched.onWatched(kind);
+                }
+                return true;
+            } catch (IOException | RuntimeException undecided) {
+                return false;
+            } catch (InterruptedException stopping) {
+                Thread.currentThread().interrupt();
+                return false;
+            }
+        }
+
+        private void listNothing(boolean mayExist) {
+            store.setUnknown(kind, mayExist);
+            beginList();
+            endList();
+            problem = null;
         }
 
         @Override

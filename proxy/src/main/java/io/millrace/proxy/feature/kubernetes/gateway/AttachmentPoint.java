@@ -5,6 +5,7 @@ import io.millrace.proxy.feature.kubernetes.api.ApiObject;
 import io.millrace.proxy.feature.kubernetes.api.ObjectKey;
 import io.millrace.proxy.feature.kubernetes.api.ObjectKind;
 import io.millrace.proxy.feature.kubernetes.model.Inputs;
+import io.millrace.proxy.feature.kubernetes.model.Port;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +24,7 @@ import tools.jackson.databind.JsonNode;
 record AttachmentPoint(
         ObjectKey gateway,
         String name,
-        int port,
+        Port port,
         String hostname,
         List<String> narrower,
         List<ObjectKind> kinds,
@@ -41,7 +42,7 @@ record AttachmentPoint(
 
     boolean isNamedBy(JsonNode parentRef) {
         return parentRef.path("sectionName").asString(name).equals(name)
-                && parentRef.path("port").asInt(port) == port;
+                && parentRef.path("port").asInt(port.number()) == port.number();
     }
 
     boolean allows(ObjectKey route, Inputs inputs) {
@@ -53,6 +54,10 @@ record AttachmentPoint(
                         selects(inputs.object(new ObjectKey(ObjectKind.NAMESPACE, "", route.namespace())));
                     default -> false;
                 };
+    }
+
+    boolean allowsOtherNamespaces() {
+        return !namespaces.path("from").asString("Same").equals("Same");
     }
 
     private boolean selects(@Nullable ApiObject namespace) {

@@ -6,6 +6,7 @@ import io.millrace.proxy.feature.kubernetes.api.ObjectKey;
 import io.millrace.proxy.feature.kubernetes.api.ObjectKind;
 import io.millrace.proxy.feature.kubernetes.model.GatewayService;
 import io.millrace.proxy.feature.kubernetes.model.Inputs;
+import io.millrace.proxy.feature.kubernetes.model.Port;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -84,7 +85,7 @@ final class GatewayExposure {
 
     /** Serves or refuses the accepted listeners. Returns why a Service that they need cannot be had, or else null. */
     @Nullable
-    String expose(ApiObject gateway, Map<Integer, List<GatewayListener>> byPort) {
+    String expose(ApiObject gateway, Map<Port, List<GatewayListener>> byPort) {
         GatewayService own = services.of(gateway);
         boolean hasAddress = checkAddress(gateway).holds();
         String refusal = null;
@@ -95,10 +96,10 @@ final class GatewayExposure {
             }
         }
         if (hasAddress) {
-            Set<Integer> recorded = owners.portsOf(gateway.key());
-            Set<Integer> kept = recorded.isEmpty() && isSharing(gateway) ? byPort.keySet() : recorded;
+            Set<Port> recorded = owners.portsOf(gateway.key());
+            Set<Port> kept = recorded.isEmpty() && isSharing(gateway) ? byPort.keySet() : recorded;
             for (var each : byPort.entrySet()) {
-                int port = each.getKey();
+                Port port = each.getKey();
                 if (refusal == null || isPublished(gateway.key(), port)) {
                     share(gateway.key(), port, each.getValue(), kept.contains(port));
                 } else {
@@ -113,16 +114,16 @@ final class GatewayExposure {
     private @Nullable String exposeOnOwnService(
             ApiObject gateway,
             @Nullable GatewayService own,
-            Map<Integer, List<GatewayListener>> byPort,
+            Map<Port, List<GatewayListener>> byPort,
             boolean hasAddress) {
-        Set<Integer> ports = new HashSet<>();
+        Set<Port> ports = new HashSet<>();
         byPort.forEach((port, listeners) -> {
             Fragments.Defaults defaults =
                     services.listenerDefaults(listeners.get(0).protocol());
             if (defaults == null) {
                 GatewaySockets.refuse(
                         listeners,
-                        "passthrough would bypass the checks of the Ingress listeners"
+                        listeners.get(0).protocol().word() + " would bypass the checks of the Ingress listeners"
                                 + " (expected: a Gateway on a port of publish-service; in the chart, of service.extraPorts)");
                 return;
             }
@@ -142,14 +143,14 @@ final class GatewayExposure {
         return refusal;
     }
 
-    private boolean needsService(ApiObject gateway, Map<Integer, List<GatewayListener>> byPort) {
+    private boolean needsService(ApiObject gateway, Map<Port, List<GatewayListener>> byPort) {
         if (!services.mayCreate()) {
             return false;
         }
         if (!GatewaySockets.requested(gateway).isEmpty()) {
             return !isSharing(gateway) && services.addressToRequest(gateway).isPresent();
         }
-        List<Integer> free = byPort.values().stream()
+        List<Port> free = byPort.values().stream()
                 .map(listeners -> listeners.get(0))
                 .filter(each -> sockets.conflict(gateway.key(), each.port(), each.protocol()) == null)
                 .map(GatewayListener::port)
@@ -160,7 +161,7 @@ final class GatewayExposure {
                 : free.size() < byPort.size() || !free.stream().allMatch(port -> isPublished(gateway.key(), port));
     }
 
-    private StatusCondition unpublished(int port) {
+    private StatusCondition unpublished(Port port) {
         return StatusCondition.failed(
                 StatusCondition.PROGRAMMED,
                 "Invalid",
@@ -168,27 +169,30 @@ final class GatewayExposure {
                         + " (add it; in the chart, to service.extraPorts)");
     }
 
-    private boolean isPublished(ObjectKey gateway, int port) {
+    private boolean isPublished(ObjectKey gateway, Port port) {
         return publishedPorts.isMissingNode()
                 || hasPublishedPort(port)
                 || sockets.ingressListener(gateway, port) != null;
     }
 
-    private boolean hasPublishedPort(int port) {
+    private boolean hasPublishedPort(Port port) {
         return publishedPorts
                 .valueStream()
-                .filter(each -> each.path("protocol").asString("TCP").equals("TCP"))
+                .filter(each -> Port.of(each).isUdp() == port.isUdp())
                 .anyMatch(
-                        each -> each.path("targetPort").asInt(each.path("port").asInt(0)) == port);
+                        each -> each.path("targetPort").asInt(each.path("port").asInt(0)) == port.number());
     }
 
-    private void share(ObjectKey gateway, int port, List<GatewayListener> listeners, boolean hadPort) {
-        if (services.countTargeting(port) > 0
-                || (services.mayCreate() && !hadPort && port >= GatewayService.FIRST_PORT && !hasPublishedPort(port))) {
+    private void share(ObjectKey gateway, Port port, List<GatewayListener> listeners, boolean hadPort) {
+        if (services.countTargeting(port.number()) > 0
+                || (services.mayCreate()
+                        && !hadPort
+                        && port.number() >= GatewayService.FIRST_PORT
+                        && !hasPublishedPort(port))) {
             GatewaySockets.refuse(listeners, "it is reserved for the Services of Gateways");
             return;
         }
-        services.reserve(port);
+        services.reserve(port.number());
         sockets.bind(gateway, port, listeners);
         ObjectKey published = inputs.settings().publishService();
         for (GatewayListener listener : listeners) {
@@ -202,12 +206,12 @@ final class GatewayExposure {
     }
 
     private void bindPrivate(
-            GatewayService service, int port, List<GatewayListener> listeners, Fragments.Defaults defaults) {
+            GatewayService service, Port port, List<GatewayListener> listeners, Fragments.Defaults defaults) {
         int target = service.privatePorts().getOrDefault(port, 0);
         // Until the holder of the Lease has corrected a collision, the port could get another Gateway's clients.
-        boolean isMapped = services.isExclusive(target) && !hasPublishedPort(target);
+        boolean isMapped = services.isExclusive(target) && !hasPublishedPort(port.withNumber(target));
         if (isMapped) {
-            sockets.bindPrivate(service.owner().key(), target, listeners, defaults);
+            sockets.bindPrivate(service.owner().key(), port.withNumber(target), listeners, defaults);
         }
         for (GatewayListener listener : listeners) {
             if (service.addresses().isEmpty()) {

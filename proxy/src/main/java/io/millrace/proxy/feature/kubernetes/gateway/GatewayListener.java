@@ -8,6 +8,7 @@ import io.millrace.proxy.feature.kubernetes.api.ObjectKind;
 import io.millrace.proxy.feature.kubernetes.model.Contribution;
 import io.millrace.proxy.feature.kubernetes.model.Inputs;
 import io.millrace.proxy.feature.kubernetes.model.KubernetesConfig;
+import io.millrace.proxy.feature.kubernetes.model.Port;
 import io.millrace.proxy.feature.kubernetes.model.References;
 import io.millrace.proxy.feature.kubernetes.model.UnresolvedException;
 import java.util.ArrayList;
@@ -43,6 +44,8 @@ final class GatewayListener {
             case "HTTP" -> Protocol.HTTP;
             case "HTTPS" -> Protocol.HTTPS;
             case "TLS" -> spec.at("/tls/mode").asString("").equals("Passthrough") ? Protocol.TLS_PASSTHROUGH : null;
+            case "TCP" -> Protocol.TCP;
+            case "UDP" -> Protocol.UDP;
             default -> null;
         };
         this.kinds = allowedKinds();
@@ -51,7 +54,9 @@ final class GatewayListener {
                     "UnsupportedValue",
                     "TLS termination for TLSRoutes is not supported (expected: tls.mode Passthrough)");
         } else if (protocol == null) {
-            refuse("UnsupportedProtocol", new Refused("unsupported protocol", "HTTP, HTTPS or TLS").message(written));
+            refuse(
+                    "UnsupportedProtocol",
+                    new Refused("unsupported protocol", "HTTP, HTTPS, TLS, TCP or UDP").message(written));
         } else if (protocol == Protocol.HTTPS) {
             readCertificates(inputs);
             if (gatewaySpec.at("/tls/frontend").findValue("validation") != null) {
@@ -64,9 +69,12 @@ final class GatewayListener {
         if (protocol == null) {
             return List.of();
         }
-        List<ObjectKind> possible = protocol.speaksHttp()
-                ? List.of(ObjectKind.HTTP_ROUTE, ObjectKind.GRPC_ROUTE)
-                : List.of(ObjectKind.TLS_ROUTE);
+        List<ObjectKind> possible = switch (protocol) {
+            case HTTP, HTTPS -> List.of(ObjectKind.HTTP_ROUTE, ObjectKind.GRPC_ROUTE);
+            case TLS, TLS_PASSTHROUGH -> List.of(ObjectKind.TLS_ROUTE);
+            case TCP -> List.of(ObjectKind.TCP_ROUTE);
+            case UDP -> List.of(ObjectKind.UDP_ROUTE);
+        };
         JsonNode asked = spec.at("/allowedRoutes/kinds");
         for (JsonNode each : asked) {
             if (possible.stream().noneMatch(kind -> kind.isNamedBy(each))) {
@@ -95,8 +103,8 @@ final class GatewayListener {
         });
     }
 
-    int port() {
-        return spec.path("port").asInt(0);
+    Port port() {
+        return Port.of(spec);
     }
 
     /** Only of an accepted listener. */
@@ -164,7 +172,7 @@ final class GatewayListener {
 
     AttachmentPoint attachmentPoint(List<GatewayListener> all) {
         List<String> narrower = all.stream()
-                .filter(other -> other.port() == port() && other.protocol == protocol)
+                .filter(other -> other.port().equals(port()) && other.protocol == protocol)
                 .map(GatewayListener::hostname)
                 .filter(other -> !other.equals(hostname()) && AttachmentPoint.covers(hostname(), other))
                 .toList();

@@ -11,8 +11,10 @@ import io.millrace.proxy.feature.kubernetes.api.ApiObject;
 import io.millrace.proxy.feature.kubernetes.api.NamespaceQuota;
 import io.millrace.proxy.feature.kubernetes.api.ObjectKey;
 import io.millrace.proxy.feature.kubernetes.model.Inputs;
+import io.millrace.proxy.feature.kubernetes.model.Machine;
 import io.millrace.proxy.feature.kubernetes.model.ObjectNames;
 import io.millrace.proxy.feature.kubernetes.model.OwnSockets;
+import io.millrace.proxy.feature.kubernetes.model.Port;
 import io.millrace.proxy.feature.kubernetes.model.PublishedAddresses;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -121,12 +123,13 @@ final class GatewaySockets {
     }
 
     /** Serves or refuses the accepted listeners that a Gateway has on one port. They have one protocol. */
-    void bind(ObjectKey gateway, int port, List<GatewayListener> listeners) {
+    void bind(ObjectKey gateway, Port port, List<GatewayListener> listeners) {
         refuse(listeners, tryBind(gateway, port, listeners));
     }
 
     /** The same behind the Gateway's own Service. */
-    void bindPrivate(ObjectKey gateway, int privatePort, List<GatewayListener> listeners, Fragments.Defaults defaults) {
+    void bindPrivate(
+            ObjectKey gateway, Port privatePort, List<GatewayListener> listeners, Fragments.Defaults defaults) {
         refuse(listeners, open(gateway, privatePort, listeners, defaults));
     }
 
@@ -139,18 +142,20 @@ final class GatewaySockets {
 
     /** The Ingress listener that has this port of a Gateway. */
     @Nullable
-    ListenerConfig ingressListener(ObjectKey gateway, int port) {
+    ListenerConfig ingressListener(ObjectKey gateway, Port port) {
         InetAddress own = addresses.get(gateway);
         return inputs.ingressListeners().stream()
-                .filter(each -> each.binds().stream()
-                        .anyMatch(bind -> bind.getPort() == port && (own == null || own.equals(bind.getAddress()))))
+                .filter(each -> !port.isUdp()
+                        && each.binds().stream()
+                                .anyMatch(bind -> bind.getPort() == port.number()
+                                        && (own == null || own.equals(bind.getAddress()))))
                 .findFirst()
                 .orElse(null);
     }
 
     /** Returns who else has the port; null if the Gateway can have it. */
     @Nullable
-    String conflict(ObjectKey gateway, int port, Protocol protocol) {
+    String conflict(ObjectKey gateway, Port port, Protocol protocol) {
         InetAddress own = addresses.get(gateway);
         ListenerConfig shared = ingressListener(gateway, port);
         if (shared == null ? isReserved(own, port) : shared.protocol() != protocol) {
@@ -163,7 +168,7 @@ final class GatewaySockets {
     }
 
     /** Returns why the port cannot be had; null on success. */
-    private @Nullable String tryBind(ObjectKey gateway, int port, List<GatewayListener> listeners) {
+    private @Nullable String tryBind(ObjectKey gateway, Port port, List<GatewayListener> listeners) {
         String conflict = conflict(gateway, port, listeners.get(0).protocol());
         if (conflict != null) {
             return conflict;
@@ -181,11 +186,13 @@ final class GatewaySockets {
     }
 
     private @Nullable String open(
-            ObjectKey gateway, int port, List<GatewayListener> listeners, Fragments.Defaults defaults) {
+            ObjectKey gateway, Port port, List<GatewayListener> listeners, Fragments.Defaults defaults) {
         InetAddress own = addresses.get(gateway);
         List<InetSocketAddress> binds = (own == null ? nodeAddresses() : List.of(own))
-                .stream().map(address -> new InetSocketAddress(address, port)).toList();
-        String problem = inputs.machine().bindProblems().get(binds);
+                .stream()
+                        .map(address -> new InetSocketAddress(address, port.number()))
+                        .toList();
+        String problem = inputs.machine().bindProblems().get(new Machine.Binds(binds, port.isUdp()));
         if (problem != null || listeners.stream().noneMatch(GatewayListener::isUsable)) {
             return problem;
         }
@@ -193,17 +200,18 @@ final class GatewaySockets {
         if (!quota.take(gateway.namespace(), 1L + inheritedRoutes / ROUTES_PER_LISTENER)) {
             return "Gateways have opened too many ports";
         }
-        String name = ObjectNames.of(gateway, listeners.get(0).port());
+        String name = ObjectNames.of(gateway, listeners.get(0).port().toString());
         opened.add(Fragments.listener(name, binds, listeners.get(0).protocol(), defaults.values()));
         listeners.forEach(listener -> listener.serveOn(name, defaults.values().of(RouteSpec.PATH_FORM)));
         return null;
     }
 
-    private boolean isReserved(@Nullable InetAddress own, int port) {
-        return OwnSockets.ofFile(
-                        inputs.file(), inputs.settings().ingress().listeners().keySet())
-                .stream()
-                .anyMatch(bind -> bind.getPort() == port
+    private boolean isReserved(@Nullable InetAddress own, Port port) {
+        Set<String> sharable = port.isUdp()
+                ? Set.of()
+                : inputs.settings().ingress().listeners().keySet();
+        return OwnSockets.ofFile(inputs.file(), sharable, port.isUdp()).stream()
+                .anyMatch(bind -> bind.getPort() == port.number()
                         && (own == null || bind.getAddress().isAnyLocalAddress() || own.equals(bind.getAddress())));
     }
 

@@ -26,23 +26,25 @@ import org.jspecify.annotations.Nullable;
  *
  * @param listeners those that Gateways open, without routes or certificates
  * @param checkedListeners the path forms of those that respond to health checks, by their names
- * @param contributions of the classes, our Gateways, and then the routes, oldest first
+ * @param contributions of the classes, our Gateways, the routes, oldest first, and the policies
+ * @param holderLines what {@link ListenerHolders} records
  */
 @NullMarked
 public record GatewayTranslation(
         List<ListenerConfig> listeners,
         Map<String, PathForm> checkedListeners,
         List<Contribution> contributions,
+        List<String> holderLines,
         @Nullable ServicePlan services) {
 
     public static GatewayTranslation of(Inputs inputs, Budget budget, HostOwners owners, ClosedHosts closed) {
         List<ApiObject> routes = new ArrayList<>(inputs.all(ObjectKind.HTTP_ROUTE));
         // Sorting would read every route, although each kind is in order already.
-        Stream.of(ObjectKind.GRPC_ROUTE, ObjectKind.TLS_ROUTE)
+        Stream.of(ObjectKind.GRPC_ROUTE, ObjectKind.TLS_ROUTE, ObjectKind.TCP_ROUTE, ObjectKind.UDP_ROUTE)
                 .flatMap(kind -> inputs.all(kind).stream())
                 .forEach(route ->
                         routes.add(-1 - Collections.binarySearch(routes, route, ApiObject.OLDEST_FIRST), route));
-        List<Contribution> ofRoutes = new ArrayList<>();
+        List<RouteTranslator.Translated> ofRoutes = new ArrayList<>();
         Map<AttachmentPoint, Integer> attached = new HashMap<>();
         for (ApiObject route : routes) {
             RouteTranslator.Translated translated = budget.admitRoutes(
@@ -50,7 +52,7 @@ public record GatewayTranslation(
             if (translated == null) {
                 translated = inputs.get(new RouteTranslator.Translate(route, owners.standing(route), false));
             }
-            ofRoutes.add(translated.contribution());
+            ofRoutes.add(translated);
             translated.unserved().forEach(each -> closed.add(each.getKey(), each.getValue()));
             translated.attached().forEach(point -> attached.merge(point, 1, Integer::sum));
         }
@@ -61,8 +63,11 @@ public record GatewayTranslation(
         gateways.byKey()
                 .values()
                 .forEach(gateway -> all.add(gateway.contribution(point -> attached.getOrDefault(point, 0))));
-        all.addAll(ofRoutes);
-        return new GatewayTranslation(gateways.listeners(), checkedListeners(gateways), all, gateways.services());
+        var holders = new ListenerHolders(inputs, gateways, ofRoutes);
+        ofRoutes.forEach(route -> all.add(holders.granted(route)));
+        all.addAll(PolicyReport.ofAll(inputs, ofRoutes));
+        return new GatewayTranslation(
+                gateways.listeners(), checkedListeners(gateways), all, holders.lines(), gateways.services());
     }
 
     private static Map<String, PathForm> checkedListeners(Gateways gateways) {

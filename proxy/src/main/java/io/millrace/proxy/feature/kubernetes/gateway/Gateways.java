@@ -7,6 +7,7 @@ import io.millrace.proxy.feature.kubernetes.api.ObjectKind;
 import io.millrace.proxy.feature.kubernetes.model.Contribution;
 import io.millrace.proxy.feature.kubernetes.model.Inputs;
 import io.millrace.proxy.feature.kubernetes.model.KubernetesConfig;
+import io.millrace.proxy.feature.kubernetes.model.Port;
 import io.millrace.proxy.feature.kubernetes.model.ServicePlan;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -143,8 +144,8 @@ record Gateways(
     }
 
     /** The accepted listeners. Those that disagree on the protocol of their port are refused. */
-    private static Map<Integer, List<GatewayListener>> byPort(List<GatewayListener> listeners) {
-        Map<Integer, List<GatewayListener>> byPort = listeners.stream()
+    private static Map<Port, List<GatewayListener>> byPort(List<GatewayListener> listeners) {
+        Map<Port, List<GatewayListener>> byPort = listeners.stream()
                 .filter(GatewayListener::isAccepted)
                 .collect(Collectors.groupingBy(GatewayListener::port, TreeMap::new, Collectors.toList()));
         for (List<GatewayListener> onPort : List.copyOf(byPort.values())) {

@@ -9,6 +9,7 @@ import io.millrace.proxy.feature.kubernetes.model.GatewayService;
 import io.millrace.proxy.feature.kubernetes.model.Inputs;
 import io.millrace.proxy.feature.kubernetes.model.KubernetesConfig;
 import io.millrace.proxy.feature.kubernetes.model.OwnSockets;
+import io.millrace.proxy.feature.kubernetes.model.Port;
 import io.millrace.proxy.feature.kubernetes.model.PublishedAddresses;
 import io.millrace.proxy.feature.kubernetes.model.ServicePlan;
 import java.net.InetSocketAddress;
@@ -34,7 +35,7 @@ final class OwnServices {
     private final Inputs inputs;
     private final KubernetesConfig.@Nullable GatewayServices settings;
     private final Map<GatewayService.Owner, GatewayService> existing = new LinkedHashMap<>();
-    private final Map<GatewayService.Owner, Set<Integer>> wanted = new LinkedHashMap<>();
+    private final Map<GatewayService.Owner, Set<Port>> wanted = new LinkedHashMap<>();
     private final Map<GatewayService.Owner, String> addresses = new HashMap<>();
     private final Map<Integer, Integer> usesByTarget = new HashMap<>();
     private final Set<Integer> reservedPorts;
@@ -45,7 +46,7 @@ final class OwnServices {
     OwnServices(Inputs inputs, List<ApiObject> gateways) {
         this.inputs = inputs;
         settings = inputs.settings().gatewayServices();
-        reservedPorts = OwnSockets.ofFile(inputs.file(), Set.of()).stream()
+        reservedPorts = OwnSockets.ofFile(inputs.file(), Set.of(), true).stream()
                 .map(InetSocketAddress::getPort)
                 .collect(Collectors.toCollection(HashSet::new));
         for (GatewayService service : inputs.get(new GatewayService.FindAll())) {
@@ -79,7 +80,7 @@ final class OwnServices {
 
     /** Asks for a Service with these ports. Returns why the Gateway cannot have it; null if nothing is known against it. */
     @Nullable
-    String request(ApiObject gateway, Set<Integer> ports) {
+    String request(ApiObject gateway, Set<Port> ports) {
         GatewayService.Owner owner = GatewayService.Owner.of(gateway);
         if (!existing.containsKey(owner)) {
             int own = Collections.frequency(counted, gateway.key().namespace());

@@ -3,42 +3,56 @@ package io.millrace.proxy.feature.kubernetes.gateway;
 import io.millrace.proxy.feature.kubernetes.api.ApiObject;
 import io.millrace.proxy.feature.kubernetes.api.NamespaceQuota;
 import io.millrace.proxy.feature.kubernetes.api.ObjectKey;
+import io.millrace.proxy.feature.kubernetes.api.ObjectKind;
 import io.millrace.proxy.feature.kubernetes.model.HostRecord;
 import io.millrace.proxy.feature.kubernetes.model.Inputs;
+import io.millrace.proxy.feature.kubernetes.model.Port;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /**
  * The namespace that has each port. It keeps a port while one of its Gateways names it, because an older Gateway could
  * otherwise be edited to take all its requests. The {@link HostRecord} has a line {@code port NUMBER NAMESPACE} for each.
  * With {@code gateway-services}, a line {@code port NUMBER NAMESPACE GATEWAY} follows, which older readers skip.
+ * They also skip a number that ends in {@code -udp}, and the lines of {@link ListenerHolders}.
  */
 @NullMarked
 public final class PortOwners {
     private static final String PREFIX = "port ";
+    private static final Pattern CLAIM = Pattern.compile(PREFIX + "([0-9]{1,5})(-udp)? ([^ ]+)");
 
     /** What the hosts leave of a ConfigMap. */
     private static final int MAX_CHARACTERS = 48_000;
 
-    private record Claim(int port, String namespace) {
+    private record Claim(Port port, String namespace) {
         String line() {
             return PREFIX + port + " " + namespace;
         }
     }
 
-    /** Adds the current ports to a record of hosts. */
-    public record AddTo(HostRecord hosts) implements Inputs.Query<HostRecord> {
+    /** Adds the current ports, and then the holders of listeners that fit, to a record of hosts. */
+    public record AddTo(HostRecord hosts, List<String> holderLines) implements Inputs.Query<HostRecord> {
         @Override
         public HostRecord compute(Inputs inputs) {
-            List<String> ports = inputs.get(new Gateways.FindAll()).portLines();
+            List<String> ports =
+                    new ArrayList<>(inputs.get(new Gateways.FindAll()).portLines());
+            var room = new NamespaceQuota(MAX_CHARACTERS
+                    - ports.stream().mapToLong(line -> line.length() + 1L).sum());
+            holderLines.stream()
+                    .filter(line -> room.take(line.split(" ", -1)[2], line.length() + 1L))
+                    .forEach(ports::add);
             String wanted = Stream.concat(
                             hosts.wanted().lines().filter(line -> !line.startsWith(PREFIX)), ports.stream())
                     .map(line -> line + "\n")
@@ -48,7 +62,7 @@ public final class PortOwners {
     }
 
     /** A change of the recorded hosts stops at this step. */
-    private record StoredLines() implements Inputs.Query<List<String>> {
+    record StoredLines() implements Inputs.Query<List<String>> {
         @Override
         public List<String> compute(Inputs inputs) {
             return HostRecord.text(inputs.object(HostRecord.key(inputs.settings())))
@@ -58,9 +72,9 @@ public final class PortOwners {
         }
     }
 
-    private final Map<Integer, Claim> byPort = new LinkedHashMap<>();
+    private final Map<Port, Claim> byPort = new LinkedHashMap<>();
 
-    private final Map<Integer, ObjectKey> holders = new HashMap<>();
+    private final Map<Port, ObjectKey> holders = new HashMap<>();
     private final boolean recordsHolders;
 
     PortOwners(Inputs inputs, List<ApiObject> gateways) {
@@ -68,7 +82,7 @@ public final class PortOwners {
         Set<String> stored = recordsHolders ? Set.copyOf(inputs.get(new StoredLines())) : Set.of();
         for (ApiObject gateway : gateways) {
             for (JsonNode listener : gateway.json().at("/spec/listeners")) {
-                int port = listener.path("port").asInt(0);
+                Port port = Port.of(listener);
                 if (stored.contains(holderLine(port, gateway.key()))) {
                     holders.putIfAbsent(port, gateway.key());
                 }
@@ -78,33 +92,41 @@ public final class PortOwners {
                 .flatMap(gateway -> gateway.json()
                         .at("/spec/listeners")
                         .valueStream()
-                        .map(listener -> new Claim(
-                                listener.path("port").asInt(0), gateway.key().namespace())))
+                        .map(listener ->
+                                new Claim(Port.of(listener), gateway.key().namespace())))
                 .distinct()
                 .collect(Collectors.toMap(Claim::line, claim -> claim));
         inputs.get(new StoredLines()).stream()
-                .map(named::get)
+                .map(line -> named.containsKey(line) ? named.get(line) : ofLostGateway(inputs, line))
                 .filter(Objects::nonNull)
                 .forEach(claim -> byPort.putIfAbsent(claim.port(), claim));
     }
 
-    private static String holderLine(int port, ObjectKey gateway) {
+    /** A namespace whose Gateway did not fit into the memory may still name the port. */
+    private static @Nullable Claim ofLostGateway(Inputs inputs, String line) {
+        Matcher claim = CLAIM.matcher(line);
+        return claim.matches() && inputs.shortage().lacks(ObjectKind.GATEWAY, claim.group(3))
+                ? new Claim(new Port(Integer.parseInt(claim.group(1)), claim.group(2) != null), claim.group(3))
+                : null;
+    }
+
+    static String holderLine(Port port, ObjectKey gateway) {
         return new Claim(port, gateway.namespace()).line() + " " + gateway.name();
     }
 
-    Set<Integer> portsOf(ObjectKey gateway) {
+    Set<Port> portsOf(ObjectKey gateway) {
         return holders.keySet().stream()
                 .filter(port -> gateway.equals(holders.get(port)))
                 .collect(Collectors.toSet());
     }
 
-    boolean isFreeFor(int port, ObjectKey gateway) {
+    boolean isFreeFor(Port port, ObjectKey gateway) {
         Claim claim = new Claim(port, gateway.namespace());
         return byPort.getOrDefault(port, claim).equals(claim)
                 && holders.getOrDefault(port, gateway).equals(gateway);
     }
 
-    void claim(int port, ObjectKey gateway) {
+    void claim(Port port, ObjectKey gateway) {
         byPort.put(port, new Claim(port, gateway.namespace()));
         holders.put(port, gateway);
     }

@@ -31,15 +31,22 @@ import org.jspecify.annotations.NullMarked;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.MissingNode;
 
-/** Attaches one HTTPRoute, GRPCRoute or TLSRoute to the listeners of its Gateways, and translates its rules. */
+/** Attaches one route to the listeners of its Gateways, and translates its rules. */
 @NullMarked
 final class RouteTranslator {
 
-    /** What a route adds, the listeners that count it as attached, the tiers that it cannot serve by listener, and its memory. */
+    /**
+     * What a route adds, the listeners that count it as attached, the tiers that it cannot serve by listener, and its memory.
+     *
+     * @param claimed the TCP or UDP listeners that admit it, even if it cannot be served
+     * @param withPolicies its Services that a BackendTLSPolicy names
+     */
     record Translated(
             Contribution contribution,
             List<AttachmentPoint> attached,
             List<Map.Entry<String, Tier>> unserved,
+            List<AttachmentPoint> claimed,
+            Set<ObjectKey> withPolicies,
             long bytes)
             implements Budget.Sized {}
 
@@ -50,7 +57,7 @@ final class RouteTranslator {
             try {
                 return new RouteTranslator(inputs, route, standing, new RouteMemory(hasRoom)).translate();
             } catch (RuntimeException bug) {
-                return new Translated(Contribution.failed(route, bug), List.of(), List.of(), 0);
+                return new Translated(Contribution.failed(route, bug), List.of(), List.of(), List.of(), Set.of(), 0);
             }
         }
     }
@@ -135,7 +142,7 @@ final class RouteTranslator {
         Map<JsonNode, List<StatusCondition>> parents = new LinkedHashMap<>();
         attachments.forEach((reference, attachment) ->
                 parents.put(reference, conditions(attachment.holds() ? ofRules : attachment)));
-        var status = new RouteStatus(route.generation(), parents, Set.copyOf(foreign));
+        var status = new RouteStatus(route.generation(), parents, Set.copyOf(foreign), RouteStatus.Members.PARENTS);
         List<String> warnings = Stream.concat(
                         parents.values().stream().flatMap(StatusCondition::warnings), backends.warnings.stream())
                 .toList();
@@ -150,6 +157,10 @@ final class RouteTranslator {
                                 Map.entry(Objects.requireNonNull(target.point().shared()), tier(target)))
                         .distinct()
                         .toList(),
+                key.kind().takesWholePort()
+                        ? targets.stream().map(Target::point).toList()
+                        : List.of(),
+                Set.copyOf(backends.withPolicies),
                 routes.isEmpty() ? 0 : memory.bytes());
     }
 
@@ -254,6 +265,10 @@ final class RouteTranslator {
             return refused("UnsupportedValue", "the objects of its namespace take too much memory");
         }
         JsonNode rules = spec.path("rules");
+        if (key.kind().takesWholePort() && rules.size() > 1) {
+            // Only v1alpha2 allows more.
+            return refused("UnsupportedValue", "it has " + rules.size() + " rules (expected: one)");
+        }
         if (rules.valueStream().mapToLong(rule -> matches(rule).size()).sum() * targets.size() > MAX_ROUTES) {
             return refused(
                     "UnsupportedValue",
@@ -265,7 +280,8 @@ final class RouteTranslator {
                 policies(index, 0);
             }
             for (Target target : targets) {
-                Map<String, Object> policies = policies(index, target.point().port());
+                Map<String, Object> policies =
+                        policies(index, target.point().port().number());
                 for (JsonNode match : matches(rules.get(index))) {
                     if (!addRoute(index, target, match, policies)) {
                         addRoute(index, target, match, backends.refusal());
@@ -312,7 +328,9 @@ final class RouteTranslator {
                 conditions.put("not", excluded);
             }
             Map<String, Object> keys = new HashMap<>(policies);
-            keys.put("match", conditions);
+            if (!key.kind().takesWholePort()) {
+                keys.put("match", conditions);
+            }
             keys.put("name", ObjectNames.of(key, routesByListener.getOrDefault(listener, 0)));
             RouteConfig built = memory.route(keys, target.point().pathForm());
             Tier tier = tier(target);

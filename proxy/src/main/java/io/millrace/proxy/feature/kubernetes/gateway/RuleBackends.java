@@ -3,11 +3,15 @@ package io.millrace.proxy.feature.kubernetes.gateway;
 import io.millrace.proxy.config.spec.Fragments;
 import io.millrace.proxy.feature.kubernetes.api.ObjectKey;
 import io.millrace.proxy.feature.kubernetes.api.ObjectKind;
+import io.millrace.proxy.feature.kubernetes.model.BackendTls;
 import io.millrace.proxy.feature.kubernetes.model.Inputs;
+import io.millrace.proxy.feature.kubernetes.model.References;
 import io.millrace.proxy.feature.kubernetes.model.ServicePool;
+import io.millrace.proxy.feature.kubernetes.model.TlsPolicy;
 import io.millrace.proxy.feature.kubernetes.model.UnresolvedException;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -30,6 +34,9 @@ final class RuleBackends {
     final List<UnresolvedException> unresolved = new ArrayList<>();
     final Set<String> warnings = new LinkedHashSet<>();
 
+    /** The Services that it may use, and that a BackendTLSPolicy names. */
+    final Set<ObjectKey> withPolicies = new HashSet<>();
+
     private final Inputs inputs;
     private final ObjectKey route;
 
@@ -51,16 +58,27 @@ final class RuleBackends {
                         "InvalidKind",
                         "unsupported kind of backend " + reference.path("kind") + " (expected: Service)");
             }
+            ObjectKey service = References.follow(inputs, route, route.resolve(ObjectKind.SERVICE, reference))
+                    .key();
+            if (BackendTls.appliesTo(route.kind())
+                    && !inputs.get(new TlsPolicy.TargetsOn(service)).isEmpty()) {
+                withPolicies.add(service);
+            }
             ServicePool pool = ServicePool.resolve(
                     inputs,
                     route,
-                    route.resolve(ObjectKind.SERVICE, reference),
+                    service,
                     reference.path("port"),
                     route.kind() == ObjectKind.GRPC_ROUTE ? ServicePool.HTTP2 : Map.of());
             pools.add(pool);
             return pool.name();
         } catch (UnresolvedException e) {
-            unresolved.add(e);
+            if (e.reason().equals(UnresolvedException.UNUSABLE_POLICY)) {
+                // The reference is valid. The policy's status has the condition.
+                warnings.add(e.getMessage());
+            } else {
+                unresolved.add(e);
+            }
             return null;
         }
     }
@@ -70,8 +88,13 @@ final class RuleBackends {
         Map<Map.Entry<String, Object>, Integer> weights = new LinkedHashMap<>();
         for (JsonNode reference : references) {
             String pool = pool(reference);
+            // For TCP and UDP, the specification also rejects the share of a Service without endpoints.
+            boolean isEmpty = pool != null
+                    && route.kind().takesWholePort()
+                    && references.size() > 1
+                    && !inputs.get(new ServicePool.HasPods(pools.getLast()));
             weights.merge(
-                    pool == null ? error() : Map.entry("pool", pool),
+                    pool == null || isEmpty ? error() : Map.entry("pool", pool),
                     reference.path("weight").asInt(1),
                     Integer::sum);
         }
@@ -95,7 +118,7 @@ final class RuleBackends {
 
     /** The action of a rule that cannot be served. Its requests must not reach another rule, which may lack its filters. */
     Map<String, Object> refusal() {
-        return route.kind() == ObjectKind.TLS_ROUTE
+        return route.kind() == ObjectKind.TLS_ROUTE || route.kind().takesWholePort()
                 ? Map.of("split", List.of(Map.ofEntries(error())))
                 : Map.of("respond", Map.ofEntries(error()));
     }

@@ -45,7 +45,7 @@ final class Backends {
                 new ObjectKey(ObjectKind.SERVICE, ingress.namespace(), path.service()),
                 path.port(),
                 Map.of(),
-                true);
+                ServicePool.Traffic.PASSTHROUGH);
         pools.add(pool);
         return pool.name();
     }

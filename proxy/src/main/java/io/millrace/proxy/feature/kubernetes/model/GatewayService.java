@@ -18,7 +18,7 @@ import tools.jackson.databind.JsonNode;
  * @param privatePorts the port of the pods for each port of the Gateway
  */
 @NullMarked
-public record GatewayService(ObjectKey key, Owner owner, Map<Integer, Integer> privatePorts, List<String> addresses) {
+public record GatewayService(ObjectKey key, Owner owner, Map<Port, Integer> privatePorts, List<String> addresses) {
 
     /** The annotation with {@code NAMESPACE/NAME/UID} of the Gateway. Its name has the version of the format. */
     public static final String OWNER = "millrace.io/gateway.v1";
@@ -72,11 +72,11 @@ public record GatewayService(ObjectKey key, Owner owner, Map<Integer, Integer> p
     }
 
     /** The target port for each port of a Service. */
-    public static Map<Integer, Integer> portsOf(JsonNode service) {
-        Map<Integer, Integer> ports = new TreeMap<>();
+    public static Map<Port, Integer> portsOf(JsonNode service) {
+        Map<Port, Integer> ports = new TreeMap<>();
         service.at("/spec/ports")
-                .forEach(each -> ports.put(
-                        each.path("port").asInt(0), each.path("targetPort").asInt(0)));
+                .forEach(
+                        each -> ports.put(Port.of(each), each.path("targetPort").asInt(0)));
         return ports;
     }
 }

@@ -16,5 +16,9 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public record Machine(
         Set<InetAddress> addresses,
-        Map<List<InetSocketAddress>, String> bindProblems,
-        Map<GatewayService.Owner, String> serviceRefusals) {}
+        Map<Binds, String> bindProblems,
+        Map<GatewayService.Owner, String> serviceRefusals) {
+
+    /** The sockets of one listener. */
+    public record Binds(List<InetSocketAddress> addresses, boolean isUdp) {}
+}

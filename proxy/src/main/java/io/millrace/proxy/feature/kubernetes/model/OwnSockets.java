@@ -23,7 +23,8 @@ import tools.jackson.databind.JsonNode;
 @NullMarked
 public record OwnSockets(Set<InetAddress> addresses, Set<Integer> ports) {
 
-    record Find() implements Inputs.Query<OwnSockets> {
+    /** @param isUdp whether the endpoints get datagrams */
+    record Find(boolean isUdp) implements Inputs.Query<OwnSockets> {
         @Override
         public OwnSockets compute(Inputs inputs) {
             KubernetesConfig settings = inputs.settings();
@@ -49,7 +50,7 @@ public record OwnSockets(Set<InetAddress> addresses, Set<Integer> ports) {
                     .filter(Objects::nonNull)
                     .forEach(addresses::add);
 
-            for (InetSocketAddress bind : ofFile(inputs.file(), Set.of())) {
+            for (InetSocketAddress bind : ofFile(inputs.file(), Set.of(), isUdp)) {
                 addresses.add(bind.getAddress());
                 ports.add(bind.getPort());
             }
@@ -62,11 +63,16 @@ public record OwnSockets(Set<InetAddress> addresses, Set<Integer> ports) {
         }
     }
 
-    /** The TCP addresses that a configuration file binds, without those of the named listeners. */
-    public static List<InetSocketAddress> ofFile(Config file, Set<String> exceptListeners) {
+    /**
+     * The TCP addresses that a configuration file binds, without those of the named listeners.
+     *
+     * @param withUdp adds the UDP ones. The TCP ones count for UDP too, because HTTP/3, DNS and the cluster use both
+     */
+    public static List<InetSocketAddress> ofFile(Config file, Set<String> exceptListeners, boolean withUdp) {
         List<InetSocketAddress> binds = new ArrayList<>();
         file.listeners().stream()
-                .filter(listener -> listener.protocol() != Protocol.UDP && !exceptListeners.contains(listener.name()))
+                .filter(listener ->
+                        (withUdp || listener.protocol() != Protocol.UDP) && !exceptListeners.contains(listener.name()))
                 .forEach(listener -> binds.addAll(listener.binds()));
         Stream.ofNullable(file.admin()).forEach(admin -> binds.add(admin.bind()));
         Stream.ofNullable(file.cluster()).forEach(cluster -> binds.add(cluster.bind()));

@@ -26,12 +26,12 @@ record PoolNames(ObjectKey service, int port) {
         }
     }
 
-    String of(Map<String, Object> keys, boolean layer4) {
+    /** @param use empty for requests without a policy; otherwise what sets the pool apart, such as {@code .tcp} */
+    String of(Map<String, Object> keys, String use) {
         Map<String, Object> named = new HashMap<>(keys);
         // As in ingress-nginx, the users of a Service port share its load-balance.
         named.remove("balance");
-        return ObjectNames.shortened(
-                service.namespace() + "." + service.name() + "." + port + (layer4 ? ".tls" : variant(named)));
+        return ObjectNames.shortened(service.namespace() + "." + service.name() + "." + port + use + variant(named));
     }
 
     /** The names of a pool with no setting but the cookie's name, and without timeouts; empty if it has no cookie. */
@@ -45,7 +45,7 @@ record PoolNames(ObjectKey service, int port) {
         Map<String, Object> withoutTimeouts = new HashMap<>(keys);
         withoutTimeouts.remove("timeouts");
         return Stream.of(Map.<String, Object>of("affinity", Map.of("cookie", plain)), withoutTimeouts)
-                .map(each -> of(each, false))
+                .map(each -> of(each, ""))
                 .distinct()
                 .toList();
     }

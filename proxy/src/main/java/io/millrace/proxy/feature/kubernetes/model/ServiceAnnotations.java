@@ -29,7 +29,11 @@ record ServiceAnnotations(JsonNode annotations) {
                 .collect(Collectors.toSet());
     }
 
-    /** The keys of a pool that they set. */
+    /**
+     * The keys of a pool that they set.
+     *
+     * @param tls whether a path is checked over unverified TLS. Otherwise the check inherits any TLS of its pool
+     */
     Map<String, Object> poolKeys(boolean tls) throws Fragments.InvalidException {
         Map<String, Object> check = new HashMap<>();
         CHECK_KEYS.stream()

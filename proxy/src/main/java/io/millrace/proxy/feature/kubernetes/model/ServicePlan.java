@@ -18,7 +18,7 @@ import org.jspecify.annotations.NullMarked;
 public record ServicePlan(
         ObjectKey published,
         KubernetesConfig.GatewayServices settings,
-        Map<GatewayService.Owner, Set<Integer>> wanted,
+        Map<GatewayService.Owner, Set<Port>> wanted,
         Map<GatewayService.Owner, String> addresses,
         List<GatewayService> existing,
         Set<Integer> reservedPorts) {}

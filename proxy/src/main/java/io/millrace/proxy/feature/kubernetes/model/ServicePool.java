@@ -2,6 +2,7 @@ package io.millrace.proxy.feature.kubernetes.model;
 
 import io.millrace.proxy.config.PoolConfig;
 import io.millrace.proxy.config.spec.Fragments;
+import io.millrace.proxy.config.tls.BackendTrust;
 import io.millrace.proxy.config.value.IpLiteral;
 import io.millrace.proxy.config.value.JsonMappers;
 import io.millrace.proxy.feature.discovery.ServiceEndpoints;
@@ -29,6 +30,7 @@ import tools.jackson.databind.JsonNode;
  *
  * @param keys those of a pool in the file, which replace {@code pool-defaults}
  * @param external null for a Service with pods
+ * @param trust null without a BackendTLSPolicy
  */
 @NullMarked
 public record ServicePool(
@@ -36,13 +38,35 @@ public record ServicePool(
         ObjectKey service,
         String portName,
         Map<String, Object> keys,
-        boolean layer4,
+        Traffic traffic,
         List<String> signedAs,
-        @Nullable ExternalName external)
+        @Nullable ExternalName external,
+        @Nullable BackendTrust trust)
         implements Inputs.Query<ServicePool.Built> {
 
     public static final Map<String, Object> HTTP2 = Map.of("upstream-protocol", "h2");
 
+    /** What a pool gets. */
+    public enum Traffic {
+        REQUESTS(""),
+        PASSTHROUGH(".tls"),
+        TCP(".tcp"),
+        UDP(".udp");
+
+        private final String suffix;
+
+        Traffic(String suffix) {
+            this.suffix = suffix;
+        }
+
+        /** A check that suits the HTTP servers of {@code pool-defaults} would fail any other. */
+        private Map<String, Object> keys() {
+            return this == TCP || this == UDP ? Map.of("health-check", "off") : Map.of();
+        }
+    }
+
+    private static final long TLS_BYTES = 20 << 10;
+    private static final long CA_BYTES = 256;
     private static final long POOL_BYTES = 8 << 10;
     private static final long ENDPOINT_BYTES = 4 << 10;
 
@@ -50,7 +74,13 @@ public record ServicePool(
     public record Built(PoolConfig pool, int endpoints, List<String> warnings) implements Budget.Sized {
         @Override
         public long bytes() {
-            return POOL_BYTES + ENDPOINT_BYTES * endpoints;
+            BackendTrust trust =
+                    pool.upstream().tls() == null ? null : pool.upstream().tls().trust();
+            return POOL_BYTES
+                    + ENDPOINT_BYTES * endpoints
+                    + (trust == null
+                            ? 0
+                            : TLS_BYTES + CA_BYTES * trust.authorities().size());
         }
     }
 
@@ -65,10 +95,14 @@ public record ServicePool(
     }
 
     /** Many pools have the same settings, and share them. */
-    private record Settings(Map<String, Object> keys, boolean layer4) implements Inputs.Query<Checked> {
+    private record Settings(
+            Map<String, Object> keys,
+            Traffic traffic,
+            @Nullable BackendTrust trust) implements Inputs.Query<Checked> {
         @Override
         public Checked compute(Inputs inputs) {
-            Map<String, Object> named = new HashMap<>(keys);
+            Map<String, Object> named = new HashMap<>(traffic.keys());
+            named.putAll(keys);
             named.put("name", "unnamed");
             try {
                 return new Checked(
@@ -78,7 +112,8 @@ public record ServicePool(
                                         .find(KubernetesConfig.class)
                                         .poolDefaults()
                                         .values(),
-                                layer4),
+                                traffic != Traffic.REQUESTS,
+                                trust),
                         "");
             } catch (Fragments.InvalidException e) {
                 return new Checked(null, String.valueOf(e.getMessage()));
@@ -111,51 +146,74 @@ public record ServicePool(
     public static ServicePool resolve(
             Inputs inputs, ObjectKey from, ObjectKey service, JsonNode port, Map<String, Object> keys)
             throws UnresolvedException, Fragments.InvalidException {
-        return resolve(inputs, from, service, port, keys, from.kind() == ObjectKind.TLS_ROUTE);
+        Traffic traffic = switch (from.kind()) {
+            case TLS_ROUTE -> Traffic.PASSTHROUGH;
+            case TCP_ROUTE -> Traffic.TCP;
+            case UDP_ROUTE -> Traffic.UDP;
+            default -> Traffic.REQUESTS;
+        };
+        return resolve(inputs, from, service, port, keys, traffic);
     }
 
-    /** The same for a pool that gets connections if {@code layer4} is set, and otherwise requests. */
+    /** The same for a pool that gets this traffic. */
     public static ServicePool resolve(
-            Inputs inputs, ObjectKey from, ObjectKey service, JsonNode port, Map<String, Object> keys, boolean layer4)
+            Inputs inputs, ObjectKey from, ObjectKey service, JsonNode port, Map<String, Object> keys, Traffic traffic)
             throws UnresolvedException, Fragments.InvalidException {
         JsonNode spec = References.follow(inputs, from, service).json().path("spec");
         boolean isExternal = spec.path("type").asString("").equals("ExternalName");
-        JsonNode found = findPort(spec, port.isString() ? "name" : "port", port)
-                .or(() -> findPort(spec, "targetPort", port).filter(each -> from.kind() == ObjectKind.INGRESS))
+        String protocol = traffic == Traffic.UDP ? "UDP" : "TCP";
+        JsonNode found = findPort(spec, protocol, port.isString() ? "name" : "port", port)
+                .or(() ->
+                        findPort(spec, protocol, "targetPort", port).filter(each -> from.kind() == ObjectKind.INGRESS))
                 .or(() -> isExternal && port.isInt()
                         ? Optional.of(JsonMappers.SHARED.createObjectNode().put("port", port.asInt(0)))
                         : Optional.empty())
-                .orElseThrow(() -> new UnresolvedException("BackendNotFound", service + " has no TCP port " + port));
+                .orElseThrow(() ->
+                        new UnresolvedException("BackendNotFound", service + " has no " + protocol + " port " + port));
         ExternalName external =
                 isExternal ? ExternalName.of(inputs.settings().externalNames(), service, spec, found) : null;
 
-        String appProtocol = layer4 ? "" : found.path("appProtocol").asString("");
-        if (appProtocol.equals("kubernetes.io/wss") && !keys.containsKey("tls")) {
+        String portName = found.path("name").asString("");
+        BackendTls tls = BackendTls.appliesTo(from.kind())
+                ? BackendTls.of(inputs, service, portName, traffic == Traffic.UDP)
+                : null;
+        String appProtocol =
+                traffic != Traffic.REQUESTS ? "" : found.path("appProtocol").asString("");
+        if (appProtocol.equals("kubernetes.io/wss") && !keys.containsKey("tls") && tls == null) {
             throw new UnresolvedException(
                     "UnsupportedProtocol", service + " needs TLS for its appProtocol " + appProtocol);
         }
         Map<String, Object> all = new HashMap<>(appProtocol.equals("kubernetes.io/h2c") ? HTTP2 : Map.of());
         all.putAll(keys);
-        inputs.get(new Settings(all, layer4)).orThrow();
         var names = new PoolNames(service, found.path("port").asInt(0));
-        String name = names.of(all, layer4);
+        // A pool of its own, so that it shares no connection with the clients that use plain text.
+        String name = names.of(all, traffic.suffix + (tls == null ? "" : ".verified"));
+        BackendTrust trust = tls == null ? null : tls.trust();
+        if (tls != null) {
+            all.put(
+                    "tls",
+                    Map.of(
+                            "server-name",
+                            tls.hostname(),
+                            "verify-name",
+                            !tls.trust().hasNames()));
+        }
+        inputs.get(new Settings(all, traffic, trust)).orThrow();
         if (inputs.get(new FilePools()).contains(name)) {
             throw new UnresolvedException("BackendNotFound", "the configuration file already has a pool named " + name);
         }
         return new ServicePool(
-                name,
-                service,
-                found.path("name").asString(""),
-                Map.copyOf(all),
-                layer4,
-                names.forCookies(all),
-                external);
+                name, service, portName, Map.copyOf(all), traffic, names.forCookies(all), external, trust);
     }
 
-    private static Optional<JsonNode> findPort(JsonNode spec, String field, JsonNode value) {
+    public boolean layer4() {
+        return traffic != Traffic.REQUESTS;
+    }
+
+    private static Optional<JsonNode> findPort(JsonNode spec, String protocol, String field, JsonNode value) {
         return spec.path("ports")
                 .valueStream()
-                .filter(each -> each.path("protocol").asString("TCP").equals("TCP")
+                .filter(each -> each.path("protocol").asString("TCP").equals(protocol)
                         && each.has(field)
                         && each.path(field).equals(value))
                 .findFirst();
@@ -174,7 +232,7 @@ public record ServicePool(
         List<String> warnings = new ArrayList<>(annotations.unknown());
         PoolConfig pool = settings(inputs, annotations, warnings).named(name);
         pool = signedAs.isEmpty() ? pool : pool.signedAs(PoolNames.accepted(inputs, name, signedAs), signedAs.get(0));
-        OwnSockets own = inputs.get(new OwnSockets.Find());
+        OwnSockets own = inputs.get(new OwnSockets.Find(traffic == Traffic.UDP));
         int checkPort = pool.healthCheck() == null ? 0 : pool.healthCheck().port();
         if (external != null) {
             return external.addTo(pool, checkPort, own, warnings);
@@ -206,11 +264,13 @@ public record ServicePool(
     private PoolConfig settings(Inputs inputs, ServiceAnnotations annotations, List<String> warnings) {
         try {
             Map<String, Object> all = new HashMap<>(keys);
-            all.putAll(annotations.poolKeys(layer4 || keys.containsKey("tls")));
-            return inputs.get(new Settings(all, layer4)).orThrow();
+            all.putAll(
+                    annotations.poolKeys(traffic == Traffic.PASSTHROUGH || (trust == null && keys.containsKey("tls"))));
+            return inputs.get(new Settings(all, traffic, trust)).orThrow();
         } catch (Fragments.InvalidException e) {
             warnings.add("its health check annotations are ignored: " + e.getMessage());
-            return Objects.requireNonNull(inputs.get(new Settings(keys, layer4)).pool());
+            return Objects.requireNonNull(
+                    inputs.get(new Settings(keys, traffic, trust)).pool());
         }
     }
 }

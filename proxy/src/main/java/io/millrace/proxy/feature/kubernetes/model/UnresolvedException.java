@@ -6,6 +6,9 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class UnresolvedException extends Exception {
 
+    /** The reason for a backend that exists, but whose BackendTLSPolicy cannot be applied. */
+    public static final String UNUSABLE_POLICY = "UnusablePolicy";
+
     private final String reason;
 
     public UnresolvedException(String reason, String message) {

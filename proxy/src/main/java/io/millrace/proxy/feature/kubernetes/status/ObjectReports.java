@@ -107,7 +107,7 @@ final class ObjectReports {
         return send(
                 "the status of " + key,
                 "PATCH",
-                key.kind().path(key.namespace()) + "/" + key.name() + "/status",
+                key.kind().path(key.namespace(), store.apiVersion(key.kind())) + "/" + key.name() + "/status",
                 Map.of("metadata", Map.of("resourceVersion", stored.resourceVersion()), "status", wanted));
     }
 
@@ -126,7 +126,7 @@ final class ObjectReports {
                         "involvedObject",
                         Map.of(
                                 "apiVersion",
-                                key.kind().apiVersion(),
+                                store.apiVersion(key.kind()),
                                 "kind",
                                 key.kind().title(),
                                 "namespace",

@@ -4,6 +4,7 @@ import io.millrace.proxy.config.value.JsonMappers;
 import io.millrace.proxy.feature.kubernetes.api.ObjectKey;
 import io.millrace.proxy.feature.kubernetes.api.ObjectKind;
 import io.millrace.proxy.feature.kubernetes.model.GatewayService;
+import io.millrace.proxy.feature.kubernetes.model.Port;
 import io.millrace.proxy.feature.kubernetes.model.PublishedAddresses;
 import java.util.HashMap;
 import java.util.List;
@@ -39,10 +40,7 @@ record ServiceTemplate(JsonNode published, InheritedAnnotations annotations) {
 
     /** Returns the Service as it should be. It keeps what others have set in {@code current}, such as node ports. */
     ObjectNode over(
-            JsonNode current,
-            GatewayService.Owner owner,
-            Map<Integer, Integer> privatePorts,
-            @Nullable String address) {
+            JsonNode current, GatewayService.Owner owner, Map<Port, Integer> privatePorts, @Nullable String address) {
         ObjectKey parent = ObjectKey.of(ObjectKind.SERVICE, published);
         ObjectNode service = current.isObject()
                 ? (ObjectNode) current.deepCopy()
@@ -68,13 +66,13 @@ record ServiceTemplate(JsonNode published, InheritedAnnotations annotations) {
             spec.remove("loadBalancerIP");
         }
         spec.withObject("/selector").put(LABEL, VERSION);
-        Map<Integer, ObjectNode> before = new HashMap<>();
-        spec.path("ports").forEach(each -> before.put(each.path("port").asInt(0), (ObjectNode) each));
+        Map<Port, ObjectNode> before = new HashMap<>();
+        spec.path("ports").forEach(each -> before.put(Port.of(each), (ObjectNode) each));
         ArrayNode ports = spec.putArray("ports");
         privatePorts.forEach((port, target) -> ports.add(before.getOrDefault(port, ports.objectNode())
                 .put("name", portName(port))
-                .put("protocol", "TCP")
-                .put("port", port)
+                .put("protocol", port.protocol())
+                .put("port", port.number())
                 .put("targetPort", target)));
         return service;
     }
@@ -106,11 +104,11 @@ record ServiceTemplate(JsonNode published, InheritedAnnotations annotations) {
     }
 
     /** Annotations can refer to a port by its name. */
-    private String portName(int port) {
+    private String portName(Port port) {
         return published
                 .at("/spec/ports")
                 .valueStream()
-                .filter(each -> each.path("port").asInt(0) == port && each.has("name"))
+                .filter(each -> Port.of(each).equals(port) && each.has("name"))
                 .map(each -> each.path("name").asString(""))
                 .findFirst()
                 .orElse("gateway-" + port);

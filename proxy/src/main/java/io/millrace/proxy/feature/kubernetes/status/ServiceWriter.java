@@ -5,6 +5,7 @@ import io.millrace.proxy.feature.kubernetes.api.ObjectKey;
 import io.millrace.proxy.feature.kubernetes.api.ObjectKind;
 import io.millrace.proxy.feature.kubernetes.api.ObjectStore;
 import io.millrace.proxy.feature.kubernetes.model.GatewayService;
+import io.millrace.proxy.feature.kubernetes.model.Port;
 import io.millrace.proxy.feature.kubernetes.model.ServicePlan;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -181,7 +182,7 @@ final class ServiceWriter {
         private boolean reconcile(GatewayService.Owner owner) throws IOException, InterruptedException {
             JsonNode current = existing.getOrDefault(owner, MissingNode.getInstance());
             String path = collection + "/" + owner.serviceName(plan.published());
-            Set<Integer> ports = plan.wanted().getOrDefault(owner, Set.of());
+            Set<Port> ports = plan.wanted().getOrDefault(owner, Set.of());
             if (current.path("metadata").has("deletionTimestamp")) {
                 return true;
             }
@@ -228,11 +229,11 @@ final class ServiceWriter {
         }
 
         /** A port keeps its private port, unless something else uses that too. */
-        private Map<Integer, Integer> mapPorts(GatewayService.Owner owner, JsonNode current, Set<Integer> ports)
+        private Map<Port, Integer> mapPorts(GatewayService.Owner owner, JsonNode current, Set<Port> ports)
                 throws IOException {
-            Map<Integer, Integer> before = GatewayService.portsOf(current);
-            Map<Integer, Integer> mapped = new TreeMap<>();
-            for (int port : ports.isEmpty() ? before.keySet() : ports) {
+            Map<Port, Integer> before = GatewayService.portsOf(current);
+            Map<Port, Integer> mapped = new TreeMap<>();
+            for (Port port : ports.isEmpty() ? before.keySet() : ports) {
                 int target = before.getOrDefault(port, 0);
                 boolean keeps = target >= GatewayService.FIRST_PORT && Collections.frequency(targets, target) == 1;
                 mapped.put(

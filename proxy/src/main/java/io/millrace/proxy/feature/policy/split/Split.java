@@ -67,6 +67,11 @@ final class Split implements ProxyAction, ConnectionAction.Chooser {
     }
 
     @Override
+    public Pool poolOfFlow(int hash) {
+        return at(hash, serving()).pool().get();
+    }
+
+    @Override
     public List<PoolRef> pools() {
         return Arrays.stream(shares).map(Share::pool).toList();
     }

@@ -49,7 +49,7 @@ final class StatusSplit implements LocalAction, ConnectionAction.Chooser {
 
     @Override
     public Decision apply(Request request) {
-        Share share = next();
+        Share share = at(sequence.next());
         if (share == null) {
             return Decision.CONTINUE;
         }
@@ -64,7 +64,7 @@ final class StatusSplit implements LocalAction, ConnectionAction.Chooser {
 
     @Override
     public @Nullable Pool pool(Client client) {
-        Share share = next();
+        Share share = at(sequence.next());
         if (share == null) {
             return pools.pool(client);
         }
@@ -73,13 +73,19 @@ final class StatusSplit implements LocalAction, ConnectionAction.Chooser {
     }
 
     @Override
+    public @Nullable Pool poolOfFlow(int hash) {
+        // With the same key, the pools would get only a part of its range.
+        return at(Long.reverse(hash)) == null ? pools.poolOfFlow(hash) : null;
+    }
+
+    @Override
     public List<PoolRef> pools() {
         return pools.pools();
     }
 
     /** Null when it is the pools' turn. */
-    private @Nullable Share next() {
-        long rest = Split.spread(sequence.next(), totalWeight);
+    private @Nullable Share at(long key) {
+        long rest = Split.spread(key, totalWeight);
         for (Share share : shares) {
             rest -= share.weight();
             if (rest < 0) {

@@ -1,6 +1,7 @@
 package io.millrace.proxy.net.tls.keys;
 
 import io.millrace.proxy.config.schema.HeapRoom;
+import io.millrace.proxy.config.tls.BackendTrust;
 import io.millrace.proxy.config.value.FileRef;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
@@ -128,6 +129,19 @@ public record Trust(X509ExtendedTrustManager manager, List<X509Certificate> auth
     /** @param revoked empty for none */
     public static Trust of(List<X509Certificate> authorities, List<X509CRL> revoked) throws MaterialException {
         return new Trust(manager(authorities, revoked), authorities, revoked);
+    }
+
+    /** The trust in the endpoints of a pool that a feature supplies. */
+    public static Trust ofBackends(BackendTrust wanted) {
+        try {
+            List<X509Certificate> roots = wanted.authorities();
+            Trust chains = roots.isEmpty() ? ofSystem() : of(roots, List.of());
+            return wanted.hasNames()
+                    ? new Trust(new AltNameTrust(chains.manager, wanted), chains.authorities, List.of())
+                    : chains;
+        } catch (MaterialException e) {
+            throw new IllegalStateException("the JDK refuses parsed certificates as CAs", e);
+        }
     }
 
     /** The authorities that the JDK trusts, which are those of the system where its packages say so. */

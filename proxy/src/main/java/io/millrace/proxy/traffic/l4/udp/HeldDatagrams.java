@@ -85,9 +85,12 @@ final class HeldDatagrams {
 
     /** Forwards what is held if the pool has a new routing. Datagrams that still find no endpoint are held again. */
     void releaseIfRouted(Pool pool) {
-        if (datagrams.isEmpty() || routing == pool.routing()) {
-            return;
+        if (!datagrams.isEmpty() && routing != pool.routing()) {
+            release();
         }
+    }
+
+    private void release() {
         for (Datagram datagram : takeAll()) {
             ByteBuf payload = worker.allocator().directBuffer(datagram.payload().remaining());
             try {
@@ -112,7 +115,12 @@ final class HeldDatagrams {
     }
 
     private void retry() {
-        releaseIfRouted(settings.get().pool());
+        UdpSettings current = settings.get();
+        if (current.route() == null) {
+            releaseIfRouted(current.pool());
+        } else {
+            release();
+        }
         if (datagrams.isEmpty() || wait == null || !wait.tryWait()) {
             takeAll().forEach(expired -> counters.drop(Drop.NO_ENDPOINT));
             wait = null;

@@ -8,6 +8,7 @@ import io.millrace.proxy.config.UpstreamProtocol;
 import io.millrace.proxy.net.loop.Worker;
 import io.millrace.proxy.net.socket.MovableUdpSocket;
 import io.millrace.proxy.net.socket.UdpPort;
+import io.millrace.proxy.net.transfer.TransferMessage;
 import io.millrace.proxy.traffic.l4.udp.MovedFlow.FlowTarget;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -69,13 +70,20 @@ public final class PortFlows {
     /** Takes over flows of a predecessor, each with its descriptor. They are paused until {@link #resume}. */
     public void adopt(List<MovedFlow> flows, List<Integer> descriptors, int workers) {
         relay.pause(port, true);
-        Pool pool = relay.pool();
-        pool.counters().outcomes().touch();
+        List<Pool> pools = relay.pools();
+        if (pools.isEmpty()) {
+            descriptors.forEach(TransferMessage::close);
+            return;
+        }
         Map<FlowTarget, Endpoint> endpoints = new HashMap<>();
-        pool.endpoints().forEach(endpoint -> endpoints.put(FlowTarget.of(endpoint), endpoint));
+        for (Pool pool : pools) {
+            pool.counters().outcomes().touch();
+            pool.endpoints().forEach(endpoint -> endpoints.put(FlowTarget.of(endpoint), endpoint));
+        }
         for (int index = 0; index < flows.size(); index++) {
             MovedFlow flow = flows.get(index);
-            Endpoint endpoint = endpoints.computeIfAbsent(flow.target(), target -> removed(pool, target, workers));
+            Endpoint endpoint =
+                    endpoints.computeIfAbsent(flow.target(), target -> removed(pools.getFirst(), target, workers));
             relay.adopt(port, flow, endpoint, descriptors.get(index));
         }
     }

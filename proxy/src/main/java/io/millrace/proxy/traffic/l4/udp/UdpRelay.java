@@ -124,7 +124,9 @@ public final class UdpRelay implements FlowEvents<UdpFlow>, MemoryHolder {
             counter.datagramReceived(from.getAddress(), payload.readableBytes());
         }
         UdpSettings current = settings.get();
-        held.releaseIfRouted(current.pool());
+        if (current.route() == null) {
+            held.releaseIfRouted(current.pool());
+        }
         BandwidthGroup group = bandwidthGroup.get();
         // Clients that the access list denies must not use up the rate.
         if (group != null && current.admits(from) && !group.admitDatagram(Direction.IN, payload.readableBytes())) {
@@ -135,8 +137,14 @@ public final class UdpRelay implements FlowEvents<UdpFlow>, MemoryHolder {
     }
 
     private void forward(
-            UdpPort port, InetSocketAddress from, InetSocketAddress to, ByteBuf payload, UdpSettings current) {
+            UdpPort port, InetSocketAddress from, InetSocketAddress to, ByteBuf payload, UdpSettings ofListener) {
         FlowKey key = new FlowKey(from, to, seed);
+        UdpRoute route = ofListener.route();
+        UdpSettings current = route == null ? ofListener : route.choose(key, table.findOrNull(key));
+        if (current == null) {
+            counters.refuseFlow(ofListener.admits(from) ? Drop.NO_ENDPOINT : Drop.DENIED, false);
+            return;
+        }
         UdpFlow flow = current.rebalances()
                 ? rebalancedOrNull(key, port, from, to, payload, current)
                 : pinnedOrNull(key, port, from, to, payload, current);
@@ -440,8 +448,8 @@ public final class UdpRelay implements FlowEvents<UdpFlow>, MemoryHolder {
         return name;
     }
 
-    Pool pool() {
-        return settings.get().pool();
+    List<Pool> pools() {
+        return settings.get().pools();
     }
 
     void visitOpen(ClientCounter.Visitor visitor) {
@@ -481,8 +489,9 @@ public final class UdpRelay implements FlowEvents<UdpFlow>, MemoryHolder {
         } else if (twin != null) {
             table.end(twin, FlowEnd.IDLE);
         }
-        UdpFlow flow =
-                new UdpFlow(key, this, worker, port, moved.client(), moved.local(), endpoint, null, settings.get());
+        UdpRoute route = settings.get().route();
+        UdpSettings current = route == null ? settings.get() : route.of(endpoint);
+        UdpFlow flow = new UdpFlow(key, this, worker, port, moved.client(), moved.local(), endpoint, null, current);
         flow.adopt(moved, descriptor);
         seats.take();
         table.restore(flow);

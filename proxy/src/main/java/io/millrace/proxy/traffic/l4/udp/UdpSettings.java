@@ -1,5 +1,6 @@
 package io.millrace.proxy.traffic.l4.udp;
 
+import io.millrace.proxy.backend.pool.FlowChooser;
 import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.backend.pool.PoolRef;
 import io.millrace.proxy.backend.pool.TableAffinity;
@@ -9,7 +10,9 @@ import io.millrace.proxy.config.value.PortRange;
 import io.millrace.proxy.traffic.accesslog.AccessLog;
 import io.millrace.proxy.traffic.client.Networks;
 import java.net.InetSocketAddress;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -20,6 +23,7 @@ import java.util.concurrent.TimeUnit;
  * @param responses answers to each datagram of a client, after which its flow ends; 0 for any number, {@link UdpConfig#NO_RESPONSES} for none
  * @param requests datagrams of a client after which an endpoint is picked again; 0 for never
  * @param accessLog null for none
+ * @param route null for a listener with one pool; otherwise {@code poolRef} is null
  */
 public record UdpSettings(
         PoolRef poolRef,
@@ -29,10 +33,42 @@ public record UdpSettings(
         int requests,
         FlowLimits limits,
         AccessLog accessLog,
-        List<PortRange> ranges) {
+        List<PortRange> ranges,
+        UdpRoute route) {
 
     /** As long as ICMP messages may take that say that nobody listens. */
     static final long UNANSWERED_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    public UdpSettings(
+            PoolRef poolRef,
+            Networks clients,
+            long idleNanos,
+            int responses,
+            int requests,
+            FlowLimits limits,
+            AccessLog accessLog,
+            List<PortRange> ranges) {
+        this(poolRef, clients, idleNanos, responses, requests, limits, accessLog, ranges, null);
+    }
+
+    /** These settings for a listener without a pool of its own. */
+    public UdpSettings routedBy(FlowChooser chooserOrNull) {
+        Map<String, UdpSettings> byPool = new HashMap<>();
+        if (chooserOrNull != null) {
+            chooserOrNull.pools().forEach(pool -> byPool.put(pool.get().name(), with(pool, null)));
+        }
+        return with(null, new UdpRoute(chooserOrNull, byPool));
+    }
+
+    private UdpSettings with(PoolRef pool, UdpRoute other) {
+        return new UdpSettings(pool, clients, idleNanos, responses, requests, limits, accessLog, ranges, other);
+    }
+
+    List<Pool> pools() {
+        return route == null
+                ? List.of(pool())
+                : route.byPool().values().stream().map(UdpSettings::pool).toList();
+    }
 
     Pool pool() {
         return poolRef.get();

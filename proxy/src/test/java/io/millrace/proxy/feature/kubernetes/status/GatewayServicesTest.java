@@ -125,8 +125,35 @@ class GatewayServicesTest {
                 Manifests.slice("system/" + Manifests.keyOf(serviceOf(gateway)).name(), privatePort(gateway)));
     }
 
+    @Test
+    void tcpAndUdpOnOneNumberEachKeepAPrivatePort() {
+        String tcp = "{ name: t, port: 53, protocol: TCP }";
+        apply(gateway("second", tcp));
+        int first = privatePort("second");
+        serviceOf("second").withObject("/spec/ports/0").put("nodePort", 30053);
+        apply(gateway("second", tcp + ", { name: u, port: 53, protocol: UDP }"));
+
+        JsonNode ports = serviceOf("second").at("/spec/ports");
+        assertThat(ports.findValuesAsString("protocol")).containsExactly("UDP", "TCP");
+        assertThat(ports.findValuesAsString("name")).containsExactly("gateway-53-udp", "gateway-53");
+        assertThat(ports.get(0).has("nodePort")).isFalse();
+        assertThat(ports.at("/1/targetPort").asInt()).isEqualTo(first);
+        assertThat(cluster.listener("gateway.shop.second_53").binds().get(0).getPort())
+                .isEqualTo(first);
+        assertThat(cluster.listener("gateway.shop.second_53-udp").binds().get(0).getPort())
+                .isEqualTo(privatePort("second"))
+                .isNotEqualTo(first);
+    }
+
     @ParameterizedTest
-    @ValueSource(strings = {HTTP, OTHER, PASSTHROUGH})
+    @ValueSource(
+            strings = {
+                HTTP,
+                OTHER,
+                PASSTHROUGH,
+                "{ name: t, port: 9900, protocol: TCP }",
+                "{ name: u, port: 443, protocol: UDP }"
+            })
     void aGatewayThatCannotShareIsProgrammedOnceItsServiceHasAnAddressAndAPod(String listener) {
         apply(gateway("second", listener));
         assertThat(state(SECOND)).isEqualTo("Pending []");
@@ -351,7 +378,7 @@ class GatewayServicesTest {
         assertThat(cluster.warnings()).singleElement().asString().contains("shop/first", "service.extraPorts");
         assertThat(serviceOf("second").at("/spec/ports")).hasSize(2);
         remove("first");
-        apply(SECOND.replace("HTTP", "UDP"));
+        apply(SECOND.replace("HTTP", "SCTP"));
         apply(SECOND, gateway("guest/third", HTTP));
         assertThat(state(SECOND)).isEqualTo("Programmed [192.0.2.2]");
         assertThat(state(gateway("guest/third", HTTP))).isEqualTo("Programmed [192.0.2.1]");
@@ -553,7 +580,7 @@ class GatewayServicesTest {
     void theClassListsItsFeaturesInOrder() {
         assertThat(cluster.status(Manifests.CLASS).findValuesAsString("name"))
                 .isSorted()
-                .hasSize(30)
+                .hasSize(34)
                 .contains("HTTPRouteCORS")
                 .doesNotContain("GatewayStaticAddresses");
         assertThat(new TestCluster("addresses: [ 10.3.0.1 ]")
