@@ -8,6 +8,7 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The certificates that the client of an open connection has sent, to be checked again when the CAs or CRLs change.
@@ -19,11 +20,20 @@ import org.jspecify.annotations.NullMarked;
 public final class ClientChain {
     private final X509Certificate[] sent;
     private Trust acceptedBy;
+    private @Nullable PresentedCertificates presented;
 
     /** @param sent the client's own certificate first */
     ClientChain(Certificate[] sent, Trust acceptedBy) {
         this.sent = Arrays.copyOf(sent, sent.length, X509Certificate[].class);
         this.acceptedBy = acceptedBy;
+    }
+
+    /** For a host with CAs of its own. Made on first use, because most listeners have no such host. */
+    PresentedCertificates presented() {
+        if (presented == null) {
+            presented = new PresentedCertificates(List.of(sent), 0);
+        }
+        return presented;
     }
 
     /** Whether {@code trust} accepts it too. Time alone does not change the result. */

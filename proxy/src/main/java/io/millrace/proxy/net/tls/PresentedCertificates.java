@@ -38,7 +38,8 @@ public final class PresentedCertificates {
     private int verifiedDepth;
     private @Nullable Distrust problem;
 
-    private PresentedCertificates(List<X509Certificate> sent, int encodedBytes) {
+    /** @param encodedBytes 0 if something else holds the certificates */
+    PresentedCertificates(List<X509Certificate> sent, int encodedBytes) {
         this.sent = sent;
         this.encodedBytes = encodedBytes;
         subject = sent.isEmpty() ? "" : ClientCertificate.name(sent.getFirst().getSubjectX500Principal());

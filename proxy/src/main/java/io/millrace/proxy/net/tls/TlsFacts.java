@@ -28,7 +28,7 @@ import javax.net.ssl.SSLSession;
  *     asked for none
  * @param verified whether the client has shown a certificate, which then is trusted
  * @param chainOrNull the certificates of a verified client
- * @param presentedOrNull null where the client was not asked for a certificate
+ * @param presentedOrNull null unless its host, and not the listener, has asked for a certificate
  * @param tls what made the handshake
  */
 public record TlsFacts(
@@ -66,7 +66,7 @@ public record TlsFacts(
                 lines(tls, session, client, now),
                 client != null,
                 client == null ? null : new ClientChain(session.getPeerCertificates(), trustOrNull),
-                tls.asksForCertificates() || engine.getWantClientAuth() ? PresentedCertificates.of(session) : null,
+                !tls.asksForCertificates() && engine.getWantClientAuth() ? PresentedCertificates.of(session) : null,
                 tls);
     }
 
@@ -107,6 +107,14 @@ public record TlsFacts(
             return true;
         }
         return tls.covers(serverNameOrNull, host(bytes, from, to));
+    }
+
+    /** What the client has sent when its host or the listener asked for a certificate; null if neither did. */
+    public PresentedCertificates certificatesOrNull() {
+        if (!tls.asksForCertificates()) {
+            return presentedOrNull;
+        }
+        return chainOrNull == null ? PresentedCertificates.NONE : chainOrNull.presented();
     }
 
     /** Whether the client has sent this host, given as for {@link #covers}, as its SNI name. */

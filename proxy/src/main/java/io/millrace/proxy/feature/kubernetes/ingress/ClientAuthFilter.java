@@ -50,7 +50,7 @@ final class ClientAuthFilter implements RequestFilter {
         if (tls != null && !tls.hasServerName(head.bytes(), head.hostStart(), head.hostEnd())) {
             return MISDIRECTED;
         }
-        PresentedCertificates client = tls == null ? PresentedCertificates.NONE : tls.presentedOrNull();
+        PresentedCertificates client = tls == null ? PresentedCertificates.NONE : tls.certificatesOrNull();
         if (client == null) {
             // The connection is older than the rule. Clients other than browsers would keep using it.
             request.owner().drainConnection();
@@ -72,7 +72,7 @@ final class ClientAuthFilter implements RequestFilter {
             request.addHeader(VERIFY, "NONE");
             return Decision.CONTINUE;
         }
-        // The response may be personal even if only the backend verifies the certificate, so no cache may share it.
+        // The response may be personal, even if only the backend verifies the certificate.
         request.markAuthenticated();
         request.addHeader(VERIFY, problem == null ? "SUCCESS" : "FAILED:unable to verify the first certificate");
         request.addHeader(SUBJECT, client.subject());
