@@ -85,7 +85,7 @@ class AuthTlsIT {
         eventually(() -> assertThat(curl(BEN, "bank.test")).isEqualTo("2 503"));
     }
 
-    private static String secret(X509Bundle ca, String crl) {
+    static String secret(X509Bundle ca, String crl) {
         return "{ apiVersion: v1, kind: Secret, metadata: { name: clients }, stringData: { ca.crt: %s, ca.crl: %s } }"
                 .formatted(new StringNode(ca.getCertificatePEM()), new StringNode(crl));
     }

@@ -67,10 +67,11 @@ class GuardsIT {
                     Manifests.tlsSecret(
                             "certificate", name.equals("shop") ? own : Certificates.ecdsa("bank.test", "guest.test")));
         }
+        api.apply("shop", AuthTlsIT.secret(Certificates.newAuthority("clients"), ""));
         List.of(
                         ingress("bank", 1, "Prefix /", GUARD),
                         ingress("public", 1, "Prefix /public", ""),
-                        ingress("mtls", 1, "Prefix /", PREFIX + "auth-tls-secret: shop/ca"),
+                        ingress("mtls", 1, "Prefix /", PREFIX + "auth-tls-secret: shop/clients"),
                         ingress("mtls", 2, "Prefix /api", ""),
                         ingress(
                                 "snippet",
@@ -89,7 +90,7 @@ class GuardsIT {
         ChartPod pod = cluster.kubelet().proxies().get(0);
         pod.https().expectCertificate("bank.test", own);
         pod.http().expect("""
-                mtls.test/api -> 503
+                mtls.test/api -> 400
                 snippet.test/metrics -> 403
                 regex.test/admin/users -> 403
                 regex.test/ -> shop
