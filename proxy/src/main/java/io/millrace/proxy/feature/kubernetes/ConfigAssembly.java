@@ -62,7 +62,7 @@ final class ConfigAssembly {
         this.closed = closed;
         this.budget = budget;
         certificates = new ListenerCertificates(inputs.settings().ingress(), owners);
-        clientAuth = new ClientAuthHosts(owners);
+        clientAuth = new ClientAuthHosts(inputs, owners);
         this.inputs = inputs;
         passthrough = new PassthroughHosts(inputs, owners);
         dropped = new DroppedIngresses(inputs);
@@ -102,8 +102,7 @@ final class ConfigAssembly {
             return;
         }
 
-        reports.add(
-                contribution.withWarnings(certificates.add(contribution)).withWarnings(clientAuth.add(contribution)));
+        reports.add(contribution.withWarnings(certificates.add(contribution)));
     }
 
     private void drop(Contribution contribution) {
@@ -150,6 +149,8 @@ final class ConfigAssembly {
         List<ListenerConfig> bare = Stream.concat(inputs.file().listeners().stream(), ofGateways.stream())
                 .toList();
         reports.replaceAll(dropped::closeGaps);
+        reports.replaceAll(clientAuth::add);
+        reports.replaceAll(clientAuth::guardGatewayRoutes);
         reports.replaceAll(new WithheldHeaders(bare)::hideFrom);
         reports.forEach(each -> each.routes().forEach(this::addRoute));
         closed.routes().forEach(this::addRoute);

@@ -13,6 +13,7 @@ import static io.millrace.proxy.feature.kubernetes.ingress.Ingresses.ingress;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.proxy.feature.kubernetes.ingress.Ingresses;
+import io.millrace.proxy.testing.tls.Certificates;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -265,6 +266,10 @@ class GuardPropertyTest {
             Collections.shuffle(own, random);
             own.forEach(cluster::apply);
             cluster.recordHosts();
+            if (random.nextBoolean()) {
+                String routed = host.startsWith("*") ? any(HOST, host) : HOST;
+                cluster.apply(route(any("HTTPRoute", "GRPCRoute"), "bank/own", routed, any("/", "/api")));
+            }
             boolean isBroken = random.nextBoolean();
             if (isBroken) {
                 breakClientAuth(cluster, guard);
@@ -295,6 +300,24 @@ class GuardPropertyTest {
             }
         });
         assertThat(seen).containsExactly("bank.app guarded", Outcomes.CLOSED);
+    }
+
+    @Test
+    void aGatewayRouteGetsTheClientCaOfAListedNamespaceButOfNoOther() {
+        for (String hosts : List.of("", "hosts: [ { host: " + HOST + ", namespaces: [ bank, guest ] } ]")) {
+            TestCluster cluster = new TestCluster("", hosts)
+                    .apply(Ingresses.CLASS, Manifests.CLASS, service("bank/app"), service("guest/app"))
+                    .apply(Manifests.secret("bank/tls", Certificates.ecdsa(HOST)), edge("bank", ""))
+                    .apply(route("HTTPRoute", "bank/own", HOST, "/"), route("HTTPRoute", "guest/own", HOST, "/api"))
+                    .apply(ingress("guest/asks", HOST, "auth-tls-secret=clients", "Prefix /other app"));
+            Translation withoutSecret = cluster.translate();
+            assertThat(new Outcomes(withoutSecret).of(HOST, "/"))
+                    .isEqualTo(hosts.isEmpty() ? "bank.app" : Outcomes.CLOSED);
+            assertThat(withoutSecret.allWarnings())
+                    .anyMatch(text -> text.matches("HTTPRoute guest/own: it responds 503.*client certificates.*"));
+            assertThat(new Outcomes(cluster.apply(Tenants.clientCa("guest")).translate()).clientCa(HOST, "/"))
+                    .isEqualTo(hosts.isEmpty() ? "" : "guest/clients");
+        }
     }
 
     private void breakClientAuth(TestCluster cluster, String guard) {

@@ -1,9 +1,5 @@
 package io.millrace.proxy.feature.kubernetes.ingress;
 
-import io.millrace.proxy.config.RouteConfig;
-import io.millrace.proxy.config.policy.PathForm;
-import io.millrace.proxy.config.spec.Fragments;
-import io.millrace.proxy.config.spec.Fragments.InvalidException;
 import io.millrace.proxy.feature.kubernetes.api.ObjectKind;
 import io.millrace.proxy.feature.kubernetes.model.ClosedHosts;
 import io.millrace.proxy.feature.kubernetes.model.Contribution;
@@ -74,22 +70,8 @@ public final class DroppedIngresses {
                 || served.routes().stream().noneMatch(each -> isClosed(namespace, each))) {
             return served;
         }
-        RouteConfig refusal;
-        try {
-            refusal = Fragments.route(ClosedHosts.REFUSAL, PathForm.NORMALIZED);
-        } catch (InvalidException bug) {
-            throw new IllegalStateException(bug);
-        }
         List<Contribution.RankedRoute> routes = served.routes().stream()
-                .map(each -> isClosed(namespace, each)
-                        ? new Contribution.RankedRoute(
-                                each.listener(),
-                                new RouteConfig(
-                                        each.route().match(), each.route().name(), refusal.pool(), refusal.policies()),
-                                each.tier(),
-                                each.rank(),
-                                each.tieBreak())
-                        : each)
+                .map(each -> isClosed(namespace, each) ? each.with(ClosedHosts.refusalFor(each.route())) : each)
                 .toList();
         return new Contribution(
                 served.object(),

@@ -64,6 +64,9 @@ final class Ingress {
     /** Null if it asks for no client certificates. */
     final @Nullable ClientAuth clientAuth;
 
+    /** The hosts on which it asks for client certificates, even if its annotations are not valid. */
+    final List<String> clientAuthHosts;
+
     final TlsSecrets secrets;
     final HostAliases.Added aliases;
 
@@ -91,8 +94,10 @@ final class Ingress {
                 ? null
                 : object + " has the annotation " + guard + ", which guards the whole host and is not supported";
         ClientAuth auth = null;
+        boolean asks = true;
         try {
             auth = ClientAuth.of(annotations, object.key());
+            asks = auth != null || ClientAuth.SECRET.equals(guard);
         } catch (InvalidException e) {
             problem = "in " + object + ", " + e.getMessage();
         }
@@ -106,6 +111,11 @@ final class Ingress {
                 : Stream.concat(pathsByHost.keySet().stream(), aliases.origins().keySet().stream())
                         .distinct()
                         .toList();
+        clientAuthHosts = asks
+                ? Stream.concat(pathsByHost.keySet().stream(), aliases.origins().keySet().stream())
+                        .filter(host -> redirectTarget(host) == null)
+                        .toList()
+                : List.of();
         ignoredHosts = isCanary
                 ? List.of()
                 : Stream.concat(

@@ -33,7 +33,9 @@ record IngressPath(String host, Type type, String text, String service, JsonNode
         DEFAULT
     }
 
-    private static final String CHALLENGES = "/.well-known/acme-challenge";
+    static final String CHALLENGES = "/.well-known/acme-challenge";
+    static final String SOLVER_SERVICE = "cm-acme-http-solver-";
+
     private static final Pattern PLAIN = Pattern.compile("[\\w/.~-]*");
     private static final Pattern LITERAL_START = Pattern.compile("/[\\w/~-]{0,255}(?![?*{])");
     private static final Pattern ESCAPE_OR_CLASS =
@@ -87,7 +89,7 @@ record IngressPath(String host, Type type, String text, String service, JsonNode
 
     /** Whether cert-manager has added it for an HTTP-01 challenge. */
     boolean isSolver() {
-        return isChallenge() && service.startsWith("cm-acme-http-solver-");
+        return isChallenge() && service.startsWith(SOLVER_SERVICE);
     }
 
     /**

@@ -123,13 +123,7 @@ record ServedIngresses(List<Ingress> all, Map<String, List<Ingress>> byHost, Hos
                     rivals.sort(Comparator.comparingInt(each -> tenants.indexOf(each.namespace())));
                 }
             });
-            Set<String> incomplete = inputs.shortage().incompleteNamespaces();
-            if (!incomplete.isEmpty()) {
-                owners.hosts().stream()
-                        .flatMap(host -> owners.on(host).stream())
-                        .filter(claim -> claim.isIngress() && incomplete.contains(claim.namespace()))
-                        .forEach(closed::add);
-            }
+            closed.addAll(owners.ingressClaimsOf(inputs.shortage().incompleteNamespaces()));
             return new ServedIngresses(
                     ingresses.ours(),
                     byHost,

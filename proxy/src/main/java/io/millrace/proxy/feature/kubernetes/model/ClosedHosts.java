@@ -2,6 +2,7 @@ package io.millrace.proxy.feature.kubernetes.model;
 
 import io.millrace.proxy.config.RouteConfig;
 import io.millrace.proxy.config.policy.PathForm;
+import io.millrace.proxy.config.policy.Policies;
 import io.millrace.proxy.config.spec.Fragments;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -23,6 +24,7 @@ public final class ClosedHosts {
     /** This action protects its route, so that no other spelling of the host or path reaches a sibling. */
     public static final Map<String, Object> REFUSAL = Map.of("respond", Map.of("status", 503));
 
+    private static final Policies REFUSING = refusing();
     private static final int MAX_HOSTS_IN_MATCH = 1000;
 
     /** A backend may read a host with an empty label or a delimiter, such as {@code example.com..}, as an excluded one. */
@@ -96,6 +98,19 @@ public final class ClosedHosts {
             }
         });
         return routes;
+    }
+
+    /** One that responds 503 to the requests of this route. */
+    public static RouteConfig refusalFor(RouteConfig route) {
+        return new RouteConfig(route.match(), route.name(), null, REFUSING);
+    }
+
+    private static Policies refusing() {
+        try {
+            return Fragments.route(REFUSAL, PathForm.NORMALIZED).policies();
+        } catch (Fragments.InvalidException bug) {
+            throw new IllegalStateException(bug);
+        }
     }
 
     /** The {@code not} of a match that skips these hosts. */

@@ -47,6 +47,10 @@ public record Contribution(
         public static RankedRoute last(String listener, RouteConfig route, Tier tier) {
             return new RankedRoute(listener, route, tier, tier.floor(), "");
         }
+
+        public RankedRoute with(RouteConfig other) {
+            return new RankedRoute(listener, other, tier, rank, tieBreak);
+        }
     }
 
     /** A certificate for a listener; with an empty host, for every other name. */

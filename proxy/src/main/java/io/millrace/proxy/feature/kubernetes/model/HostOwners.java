@@ -96,7 +96,7 @@ public final class HostOwners {
     }
 
     /** A solver has no guards, and comes and goes with each renewal, so it must not move other requests. */
-    private boolean isOnlySolver(HostClaim claim) {
+    public boolean isOnlySolver(HostClaim claim) {
         return uses.containsKey(claim) && uses.get(claim).stream().allMatch(HostClaim.Use::isSolver);
     }
 
@@ -260,6 +260,16 @@ public final class HostOwners {
     /** The granted claims, earliest first. */
     public List<HostClaim> on(String host) {
         return granted.getOrDefault(host, List.of());
+    }
+
+    /** The granted claims of the Ingresses in these namespaces. */
+    public List<HostClaim> ingressClaimsOf(Set<String> namespaces) {
+        return namespaces.isEmpty()
+                ? List.of()
+                : granted.values().stream()
+                        .flatMap(List::stream)
+                        .filter(claim -> claim.isIngress() && namespaces.contains(claim.namespace()))
+                        .toList();
     }
 
     public boolean isGranted(HostClaim claim) {

@@ -12,6 +12,7 @@ import io.millrace.proxy.testing.CleanState;
 import io.millrace.proxy.testing.ExpectedLog;
 import io.millrace.proxy.testing.Http3Client;
 import io.millrace.proxy.testing.RawClient;
+import io.millrace.proxy.testing.ReservedPort;
 import io.millrace.proxy.testing.TestNode;
 import io.millrace.proxy.testing.WireResponse;
 import io.millrace.proxy.testing.tls.Certificates;
@@ -27,8 +28,11 @@ import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -62,6 +66,9 @@ class ClientAuthIT extends IngressFixture {
     @TempDir
     private Path directory;
 
+    private int webPort;
+    private int securePort;
+
     private void serve(String listenerKeys, String... manifests) throws Exception {
         service(
                 "echo",
@@ -77,10 +84,10 @@ class ClientAuthIT extends IngressFixture {
         api.apply(manifests);
         node = TestNode.start("""
                 listeners:
-                  - { name: web, bind: "127.0.0.1:0", protocol: http }
-                  - { name: secure, bind: "127.0.0.1:0", protocol: https, %s }
+                  - { name: web, bind: "127.0.0.1:%d", protocol: http }
+                  - { name: secure, bind: "127.0.0.1:%d", protocol: https, %s }
                 kubernetes: { server: "%s", ingress: { listeners: [ web, secure ], default-certificate: shop/site } }
-                """.formatted(listenerKeys, api.url()));
+                """.formatted(webPort, securePort, listenerKeys, api.url()));
     }
 
     private static String ca(String certificates, String crls) {
@@ -221,6 +228,70 @@ class ClientAuthIT extends IngressFixture {
 
     @Test
     @Tag("kubernetes")
+    @ExpectedLog("kubernetes: ")
+    void gatewayRoutesGetTheRuleOfTheirHost() throws Exception {
+        service("cm-acme-http-solver-a", BackendScript.http(request -> Answers.ok("token")));
+        webPort = ReservedPort.next();
+        securePort = ReservedPort.next();
+        serve("", ingress("a", "a.test", ON, ECHO), ingress("wild", "*.w.test", ON, ECHO));
+        api.apply(
+                Manifests.CLASS,
+                Manifests.gateway("edge", """
+                        { name: web, port: %d, protocol: HTTP },
+                        { name: secure, port: %d, protocol: HTTPS, tls: { certificateRefs: [ { name: site } ] } }
+                        """.formatted(webPort, securePort)),
+                Manifests.httpRoute("solver", "a.test", """
+                        { matches: [ { path: { type: Exact, value: /.well-known/acme-challenge/t } } ],
+                          backendRefs: [ { name: cm-acme-http-solver-a, port: 80 } ] }"""),
+                Manifests.httpRoute("app", "a.test, x.w.test, open.test", """
+                        { matches: [ { path: { value: /app } } ], backendRefs: [ { name: b, port: 80 } ] },
+                        { matches: [ { path: { value: /old } } ],
+                          filters: [ { type: RequestRedirect, requestRedirect: { scheme: https } } ] }"""));
+        await("nobody", "open.test/app", "b /app");
+        expectOverTls("""
+                nobody a.test/app -> 400
+                eve a.test/app -> 400
+                ann a.test/app -> b /app
+                nobody x.w.test/app -> 400
+                ann x.w.test/app -> b /app
+                ann x.w.test/ -> echo SUCCESS CN=ann CN=root
+                """);
+        expect("""
+                a.test/app -> 400
+                a.test/old -> 302 https://a.test/old
+                a.test/.well-known/acme-challenge/t -> token
+                """);
+
+        api.apply(ca("none", ""));
+        await("ann", "a.test/app", "503");
+        expect("""
+                x.w.test/app -> 503
+                open.test/app -> b /app
+                a.test/.well-known/acme-challenge/t -> token
+                """);
+    }
+
+    @Test
+    @Tag("kubernetes")
+    void aCertificateWithoutItsKeyOrWithTooLongAChainFailsTheHandshake() throws Exception {
+        serve("", ingress("a", "a.test", ON + "; auth-tls-verify-client=optional_no_ca", ECHO));
+        X509Certificate[] tooLong = new X509Certificate[100];
+        Arrays.fill(tooLong, ANN.getCertificate());
+        for (X509Bundle client : List.of(
+                X509Bundle.fromCertificatePath(ANN.getCertificatePath(), ROOT.getCertificate(), OTHER.getKeyPair()),
+                X509Bundle.fromCertificatePath(tooLong, ROOT.getCertificate(), ANN.getKeyPair()))) {
+            assertThatThrownBy(() -> {
+                        try (SSLSocket socket = TlsClients.connectAs(client, node.address("secure"), "a.test")) {
+                            send(RawClient.over(socket), "a.test/", "");
+                        }
+                    })
+                    .isInstanceOf(IOException.class);
+        }
+        expectOverTls("ann a.test/ -> echo SUCCESS CN=ann CN=root");
+    }
+
+    @Test
+    @Tag("kubernetes")
     void aConnectionForAnotherNameOrOverQuicIsMisdirected() throws Exception {
         serve("http3: on", ingress("a", "a.test", ON, ECHO), ingress("b", "b.test", ON, ECHO));
         for (String serverName : new String[] {"open.test", "b.test", null}) {
@@ -279,14 +350,20 @@ class ClientAuthIT extends IngressFixture {
 
     @Test
     @Tag("kubernetes")
-    void aLoginServiceGetsTheHeadersAndACacheSharesNoResponse() throws Exception {
+    void aLoginServiceGetsTheHeadersAndACacheSharesOnlyPublicResponsesAmongAdmittedClients() throws Exception {
         service(
                 "sso",
                 BackendScript.http(request ->
                         "HTTP/1.1 200 OK\r\nCache-Control: max-age=60\r\nContent-Length: 6\r\nX-User: %1$s\r\n\r\n%1$s"
                                 .formatted(request.fields().one("ssl-client-subject-dn"))));
+        service(
+                "assets",
+                BackendScript.http(
+                        request -> "HTTP/1.1 200 OK\r\nCache-Control: public, max-age=60\r\nContent-Length: 6\r\n\r\n"
+                                + request.fields().one("ssl-client-subject-dn")));
         serve(
                 "cache: on",
+                ingress("c", "c.test", ON, "Prefix / assets"),
                 ingress(
                         "a",
                         "a.test",
@@ -298,6 +375,10 @@ class ClientAuthIT extends IngressFixture {
                 ann b.test/ -> CN=ann
                 ben b.test/ -> CN=ben
                 nobody b.test/ -> 400
+                ann c.test/ -> CN=ann
+                ben c.test/ -> CN=ann
+                eve c.test/ -> 400
+                nobody c.test/ -> 400
                 """);
     }
 
