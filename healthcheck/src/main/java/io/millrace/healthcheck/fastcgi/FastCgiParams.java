@@ -171,10 +171,9 @@ public final class FastCgiParams {
         bytes[length++] = (byte) count;
     }
 
+    @SuppressWarnings("deprecation") // It copies the low byte of each character, and allocates nothing.
     private void append(String text) {
-        for (int i = 0; i < text.length(); i++) {
-            bytes[length + i] = (byte) text.charAt(i);
-        }
+        text.getBytes(0, text.length(), bytes, length);
         length += text.length();
     }
 

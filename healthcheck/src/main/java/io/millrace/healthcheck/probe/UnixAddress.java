@@ -39,7 +39,9 @@ public final class UnixAddress {
 
     /** Allocates nothing for an address with a port. */
     public static boolean isUnix(InetSocketAddress address) {
-        return address.getPort() == 0 && !address.isUnresolved() && isUnix(address.getAddress());
+        return address.getPort() == 0
+                && address.getAddress() instanceof Inet6Address
+                && address.getHostString().startsWith(PREFIX);
     }
 
     /** Uses {@code toString}, which has the name and never looks one up. */

@@ -3,7 +3,6 @@ package io.millrace.proxy.feature.policy.files;
 import io.millrace.proxy.traffic.wire.RequestHead;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
-import java.util.Locale;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -17,9 +16,6 @@ import org.jspecify.annotations.Nullable;
 final class FileKey implements Comparable<FileKey> {
 
     private static final byte[] NO_BYTES = {};
-
-    /** No request has this path together with a final slash. */
-    private static final String MISSING_PATHS = "*";
 
     private long route;
     private byte[] bytes = NO_BYTES;
@@ -55,29 +51,13 @@ final class FileKey implements Comparable<FileKey> {
         return this;
     }
 
-    /** The path's first segment in lower case; null if it has none, or if dots or escapes could change its meaning. */
-    @Nullable
-    String firstSegment() {
-        int segmentEnd = end;
-        for (int at = end - 1; at > start; at--) {
-            if (bytes[at] == '.' || bytes[at] == '%' || bytes[at] < 0) {
-                return null;
-            }
-            segmentEnd = bytes[at] == '/' ? at : segmentEnd;
-        }
-        return segmentEnd <= start + 1
-                ? null
-                : new String(bytes, start + 1, segmentEnd - start - 1, StandardCharsets.US_ASCII)
-                        .toLowerCase(Locale.ROOT);
+    /** The key for all paths that start with {@code prefix}. No route has a negative ID. */
+    static FileKey ofPrefix(long routeId, String prefix) {
+        return of(~routeId, prefix);
     }
 
-    /** The key of the same route under which the front controller is kept for all missing paths. */
-    FileKey ofMissingPaths() {
-        return of(route, MISSING_PATHS);
-    }
-
-    boolean isOfMissingPaths() {
-        return slash && path().equals(MISSING_PATHS);
+    boolean isOfPrefix() {
+        return route < 0;
     }
 
     FileKey copy() {

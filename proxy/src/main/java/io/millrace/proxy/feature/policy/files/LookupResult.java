@@ -41,32 +41,32 @@ final class LookupResult {
 
     private final @Nullable Script script;
 
-    /** The names in the root, in lower case; null if they are not known. */
-    private final @Nullable Set<String> rootNames;
+    /** The {@linkplain ScriptShortcuts#folded folded} names in a directory; null if it is no listing. */
+    private final @Nullable Set<String> names;
 
     LookupResult(Outcome outcome) {
         this.outcome = outcome;
         this.script = null;
-        this.rootNames = null;
+        this.names = null;
     }
 
     LookupResult(Script script) {
         this(script, null);
     }
 
-    LookupResult(Script script, @Nullable Set<String> rootNames) {
+    LookupResult(Script script, @Nullable Set<String> names) {
         this.outcome = Outcome.SCRIPT;
         this.script = script;
-        this.rootNames = rootNames;
+        this.names = names;
     }
 
     Script script() {
         return Objects.requireNonNull(script);
     }
 
-    /** Whether it holds for every path that starts with this segment, because the root has no such name. */
-    boolean coversMissing(String segment) {
-        return rootNames != null && !rootNames.contains(segment);
+    /** Whether it is the listing of a directory without this name. */
+    boolean lacks(String name) {
+        return names != null && !names.contains(name);
     }
 
     /** Whether the file was found under another name than the requested one, and a route guards that name. */
@@ -130,7 +130,7 @@ final class LookupResult {
     }
 
     long bytesInMemory() {
-        long bytes = rootNames == null ? 0 : NAME_BYTES * rootNames.size();
+        long bytes = names == null ? 0 : NAME_BYTES * names.size();
         for (FileVariant variant : variants) {
             bytes += variant.content() == null ? 0 : variant.size();
             bytes += variant.snapshot() == null ? 0 : variant.size();

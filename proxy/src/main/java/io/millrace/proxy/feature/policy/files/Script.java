@@ -14,4 +14,13 @@ import org.jspecify.annotations.NullMarked;
  * @param ownPaths the paths whose guards apply to it, apart from the requested one
  */
 @NullMarked
-record Script(String root, String path, String name, String pathInfo, boolean fallback, List<OwnPath> ownPaths) {}
+record Script(String root, String path, String name, String pathInfo, boolean fallback, List<OwnPath> ownPaths) {
+
+    boolean hasManyPaths() {
+        return fallback || !pathInfo.isEmpty();
+    }
+
+    Script withPathInfo(String other) {
+        return new Script(root, path, name, other, fallback, ownPaths);
+    }
+}

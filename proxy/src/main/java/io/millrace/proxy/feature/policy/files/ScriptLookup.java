@@ -13,7 +13,6 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Locale;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -34,7 +33,7 @@ final class ScriptLookup {
     /** PHP runs /a.jpg for a missing /a.jpg/x.php. Without the files, only a directory's name can show that. */
     private static final Pattern FILE_AS_DIRECTORY = Pattern.compile("[^/]\\.[^/.]*?[A-Za-z][^/.]*+/");
 
-    private static final int MAX_ROOT_NAMES = 512;
+    private static final int MAX_LISTED_NAMES = 512;
 
     private static final Pattern UNSAFE_PATH_INFO = Pattern.compile("[\\x00-\\x1f\\x7f]|[/\\\\]\\.\\.?(?:[/\\\\]|$)");
 
@@ -89,17 +88,26 @@ final class ScriptLookup {
         return script == null ? file : new LookupResult(script);
     }
 
-    /** The front controller with the names in the root, so that the countless paths that lead to it need no lookup each. */
-    LookupResult findForMissingPaths() throws IOException {
-        Script front = root == null ? null : frontController("/");
-        if (root == null || front == null) {
+    /** For {@link ScriptShortcuts}: the script that a prefix names, or the front controller with a directory's listing. */
+    LookupResult findForPrefix(String prefix) throws IOException {
+        FilePath path = FilePath.parse(prefix);
+        if (root == null || path == null) {
             return new LookupResult(Outcome.MISSING);
         }
-        try (Stream<Path> entries = Files.list(root.realRoot())) {
-            List<String> names = entries.limit(MAX_ROOT_NAMES + 1)
-                    .map(entry -> entry.getFileName().toString().toLowerCase(Locale.ROOT))
+        if (OwnPath.scriptEnd(prefix) >= 0) {
+            Script script = named(prefix);
+            return script == null ? new LookupResult(Outcome.MISSING) : new LookupResult(script);
+        }
+        Entry directory = root.find(path.relative(), path.name());
+        Script front = frontController("/");
+        if (directory == null || !directory.attributes().isDirectory() || front == null) {
+            return new LookupResult(Outcome.MISSING);
+        }
+        try (Stream<Path> entries = Files.list(directory.realPath())) {
+            List<String> names = entries.limit(MAX_LISTED_NAMES + 1)
+                    .map(entry -> ScriptShortcuts.folded(entry.getFileName().toString()))
                     .toList();
-            return new LookupResult(front, names.size() > MAX_ROOT_NAMES ? null : Set.copyOf(names));
+            return new LookupResult(front, names.size() > MAX_LISTED_NAMES ? null : Set.copyOf(names));
         } catch (UncheckedIOException unreadable) {
             throw unreadable.getCause();
         }

@@ -171,33 +171,43 @@ final class StaticFiles implements LocalAction {
 
     private Decision serve(Request request, FileKey key) {
         Worker worker = request.worker();
+        LookupResult result = cached(worker, key);
+        if (result == null && scripts != null) {
+            result = shortcut(key, prefix -> cached(worker, FileKey.ofPrefix(cacheId(), prefix)));
+        }
+        return result == null ? lookUp(request, key.copy()) : respond(request, result);
+    }
+
+    private @Nullable LookupResult cached(Worker worker, FileKey key) {
         HotFiles hot = HotFiles.of(worker);
         long nowNanos = worker.nowNanos();
         Cached cached = hot.find(key, nowNanos);
-        if (cached == null && scripts != null) {
-            cached = frontController(worker, key, nowNanos);
-        }
         if (cached == null) {
-            return lookUp(request, key.copy());
+            return null;
         }
         if (hot.needsRefresh(cached, nowNanos) && threads.tryReserveLookup()) {
             refresh(worker, cached.key(), hot.beginRefresh(cached));
         }
-        return respond(request, cached.result());
+        return cached.result();
     }
 
-    /** Null unless the root is known to lack the start of the path. */
-    private @Nullable Cached frontController(Worker worker, FileKey key, long nowNanos) {
-        String segment = key.firstSegment();
-        if (segment == null) {
-            return null;
-        }
-        FileKey missing = key.ofMissingPaths();
-        Cached cached = HotFiles.of(worker).find(missing, nowNanos);
-        if (cached == null && threads.tryReserveLookup()) {
-            refresh(worker, missing, 0);
-        }
-        return cached != null && cached.result().coversMissing(segment) ? cached : null;
+    private @Nullable LookupResult shortcut(FileKey key, Function<String, @Nullable LookupResult> ofPrefix) {
+        String requested = asRouted(key.path());
+        return requested == null ? null : ScriptShortcuts.find(requested, ofPrefix);
+    }
+
+    /** Looks up the next prefix of a path that has led to a script. Requests for files cause no listings. */
+    private void prepareShortcut(Worker worker, FileKey key) {
+        shortcut(key, prefix -> {
+            FileKey ofPrefix = FileKey.ofPrefix(cacheId(), prefix);
+            LookupResult known = cached(worker, ofPrefix);
+            if (known == null && threads.tryReserveLookup()) {
+                // The placeholder keeps other requests from starting the same lookup.
+                HotFiles.of(worker).put(ofPrefix, new LookupResult(LookupResult.Outcome.MISSING), worker.nowNanos());
+                refresh(worker, ofPrefix, 0);
+            }
+            return known;
+        });
     }
 
     private Decision lookUp(Request request, FileKey key) {
@@ -215,6 +225,10 @@ final class StaticFiles implements LocalAction {
                             return respond(resumed, result);
                         } finally {
                             keep(worker, key, result, startNanos);
+                            if (result.outcome() == LookupResult.Outcome.SCRIPT
+                                    && result.script().hasManyPaths()) {
+                                prepareShortcut(worker, key);
+                            }
                         }
                     },
                     () -> discard(result));
@@ -240,8 +254,8 @@ final class StaticFiles implements LocalAction {
     /** Threading: a file thread. */
     private LookupResult find(FileKey key, long largeBytes, Worker worker) {
         Scripts runnable = scripts;
-        if (runnable != null && key.isOfMissingPaths()) {
-            return lookup.resultOf(() -> runnable.newLookup().findForMissingPaths());
+        if (runnable != null && key.isOfPrefix()) {
+            return lookup.resultOf(() -> runnable.newLookup().findForPrefix(key.path()));
         }
         String requested = asRouted(key.path());
         FilePath path = requested == null ? null : FilePath.parse(requested);

@@ -249,6 +249,28 @@ final class FastCgiPathsIT {
     }
 
     @Test
+    void aNewImageIsServedAtOnce() throws IOException {
+        for (int i = 0; i < 5; i++) {
+            expect("plain /uploads/page-%d.html FRONT".formatted(i));
+        }
+        write("uploads/new.png", "file");
+        expect("plain /uploads/new.png file");
+    }
+
+    @Test
+    void guardsHoldForEachPathInfoOfACachedScript() {
+        for (int i = 0; i < 5; i++) {
+            expect("""
+                    guarded /index.php/open/N    /index.php /index.php /open/N
+                    guarded /index.php/staff/N   404
+                    guarded /admin.php/N         404
+                    mount   /m/a.php/N           /a.php /m/a.php /N
+                    only    /admin.php/N         /a.php /a.php
+                    """.replace("N", Integer.toString(i)));
+        }
+    }
+
+    @Test
     void aDeploymentSwitchesTheRealPath() throws IOException {
         expect("release /post/1 FRONT");
         Path link = Files.createSymbolicLink(directory.resolve("new"), directory.resolve("next"));
