@@ -5,9 +5,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Decides when the percentages of a pool's agents become its weights. New weights rebuild the pool's hash table and
- * move some clients, so they are applied together, and small changes rarely. Every change arrives in the end, so that
- * all nodes have the same table.
+ * Applies the percentages of a pool's agents at most once a second, because new weights rebuild its hash table.
  *
  * <p>Threading: the health loop.
  */
@@ -16,33 +14,29 @@ final class AgentWeights {
 
     private static final long GAP_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** For changes of less than a tenth. */
-    private static final long SMALL_GAP_NANOS = TimeUnit.SECONDS.toNanos(30);
-
-    private static final long NEVER = Long.MAX_VALUE;
-
     private long appliedNanos;
-    private long gapNanos = NEVER;
+    private boolean pending;
 
     AgentWeights(long nowNanos) {
-        appliedNanos = nowNanos - SMALL_GAP_NANOS;
+        appliedNanos = nowNanos - GAP_NANOS;
     }
 
     void onReport(Member member) {
-        int change = Math.abs(member.reportedPercent() - member.agentPercent());
-        if (change > 0) {
-            gapNanos = Math.min(gapNanos, 10 * change < member.agentPercent() ? SMALL_GAP_NANOS : GAP_NANOS);
-        }
+        pending |= member.reportedPercent() != member.agentPercent();
+    }
+
+    boolean pending() {
+        return pending;
     }
 
     /** Returns whether it has applied the reports. */
     boolean tryApply(List<Member> members, long nowNanos) {
-        if (nowNanos - appliedNanos < gapNanos) {
+        if (!pending || nowNanos - appliedNanos < GAP_NANOS) {
             return false;
         }
         members.forEach(member -> member.agentPercent(member.reportedPercent()));
         appliedNanos = nowNanos;
-        gapNanos = NEVER;
+        pending = false;
         return true;
     }
 }

@@ -267,7 +267,8 @@ public final class PoolHealth {
         if (agent != null || member.agent() != null) {
             member.agent(agent);
             member.agentPercent(member.reportedPercent());
-            inherit(member, member.checked(), member.agentCause(), nowNanos);
+            String passed = member.health() == Health.UNKNOWN ? "the check has passed, and " : "";
+            inherit(member, member.checked(), passed + member.agentCause(), nowNanos);
         }
     }
 
@@ -571,7 +572,7 @@ public final class PoolHealth {
 
     /** Whether it needs more than a slow tick. */
     boolean busy(long nowNanos) {
-        return news || due && dueNanos - nowNanos < 2 * Monitor.SLOW_TICK_NANOS || pending();
+        return news || due && dueNanos - nowNanos < 2 * Monitor.SLOW_TICK_NANOS || pending() || agentWeights.pending();
     }
 
     /** Whether a hold-down, a ramp or a slow start will need a decision. */

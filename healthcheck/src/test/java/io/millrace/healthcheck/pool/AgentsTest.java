@@ -22,6 +22,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Agent checks in simulated time: the members a0 and a1 in tier 0, and b0 in tier 1. */
 final class AgentsTest {
@@ -93,23 +95,34 @@ final class AgentsTest {
         assertThat(rig.routing.lanes().getFirst().weights()).containsExactly(5, 100);
     }
 
-    @Test
-    void smallChangesRarelyMakeANewRoutingButArriveInTheEnd() {
-        start();
-        say("80%", "a0");
-        int routings = rig.routings;
-        for (int percent = 75; percent < 83; percent++) {
-            say(percent + "%", "a0");
+    @ParameterizedTest
+    @ValueSource(ints = {0, Watch.FEW_POOLS})
+    void everyPercentageAppliesWithinTwoSeconds(int otherPools) {
+        for (int i = 0; i < otherPools; i++) {
+            PoolPlan idle = new PoolPlan("idle" + i, null, MonitorRig.TIERS, Duration.ZERO, null, List.of());
+            rig.others.add(new WatchedPool(idle, _ -> {}, () -> new long[0]));
         }
-        assertThat(rig.routings).isEqualTo(routings);
-
-        rig.run(ofSeconds(10));
-        assertThat(rig.routings).isEqualTo(routings + 1);
-        assertShare("a0", 82 / 182.0);
+        rig.apply(plan(ofMillis(100), Duration.ZERO));
+        for (int percent = 80; percent < 90; percent++) {
+            rig.reply(agentOf("a0"), "10%", Duration.ZERO);
+            rig.run(ofMillis(percent % 2 * 300L));
+            rig.reply(agentOf("a0"), percent + "%", Duration.ZERO);
+            rig.run(ofSeconds(2));
+            assertShare("a0", percent / (100.0 + percent));
+        }
     }
 
     @Test
-    void largeChangesMakeOneRoutingASecond() {
+    void aMemberThatWaitedForItsAgentIsUpBecauseOfItsCheck() {
+        rig.reply(agentOf("a0"), null, Duration.ZERO);
+        start();
+
+        assertThat(rig.transitions(Kind.ENDPOINT_UP).getLast().causes())
+                .hasToString("[the check has passed, and the agent has not replied]");
+    }
+
+    @Test
+    void changesMakeOneRoutingASecond() {
         rig.apply(plan(ofMillis(50), Duration.ZERO));
         rig.run(ofSeconds(1));
         int routings = rig.routings;

@@ -25,7 +25,10 @@ final class RealServerChecks {
     /** Redirections that change nothing, because only a command's exit code counts. */
     private static final Pattern DISCARDED_OUTPUT = Pattern.compile(" (?:[12&]?> ?/dev/null|2>&1)(?= |$)");
 
-    /** The timers that a checker inherits from its real server, and that from its virtual server. The delay is zero and the retries are negative while nobody has set them. */
+    /**
+     * The timers that a checker inherits from its real server, and that from its virtual server. An unset delay is
+     * zero, and unset retries are negative.
+     */
     private record Timers(Duration interval, Duration timeout, Duration retryDelay, int retries) {
         Timers in(KeepalivedBlock block) {
             return new Timers(
