@@ -81,7 +81,8 @@ record ListenerSetup(Config config, Pools pools, TlsSetup tls, Told told, RouteC
                 udp.requests(),
                 new FlowLimits(udp.maxFlows(), udp.maxFlowsPerSource()),
                 told.logOrNull(listener),
-                listener.ranges());
+                listener.ranges(),
+                null);
         return listener.lacksPool() ? settings.routedBy(namesOrNull(listener).unconditionalOrNull()) : settings;
     }
 

@@ -455,7 +455,7 @@ public final class ConfigReaderTest {
     void takesEveryKeyOfTlsToEndpoints() {
         assertThat(pool("tls: off").upstream()).isEqualTo(CLEAR_TEXT);
         assertThat(pool("tls: {}").upstream().tls())
-                .isEqualTo(new PoolTlsConfig(true, true, null, null, null, TlsProfile.INTERMEDIATE, List.of()));
+                .isEqualTo(new PoolTlsConfig(true, true, null, null, null, TlsProfile.INTERMEDIATE, List.of(), null));
         assertThat(pool("tls: { verify: false, ca: ca.pem, server-name: A.example, certificate: c.pem, key: c.key,"
                                 + " password-file: c.pass, profile: modern, alpn: [ h2, http/1.1 ] }")
                         .upstream()
@@ -467,7 +467,8 @@ public final class ConfigReaderTest {
                         "a.example",
                         new CertificateFiles(file("c.pem"), file("c.key"), file("c.pass"), null),
                         TlsProfile.MODERN,
-                        List.of("h2", "http/1.1")));
+                        List.of("h2", "http/1.1"),
+                        null));
     }
 
     @Test

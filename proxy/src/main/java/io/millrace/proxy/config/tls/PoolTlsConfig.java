@@ -27,15 +27,4 @@ public record PoolTlsConfig(
     public PoolTlsConfig {
         alpn = List.copyOf(alpn);
     }
-
-    public PoolTlsConfig(
-            boolean verify,
-            boolean verifyName,
-            FileRef ca,
-            String serverName,
-            CertificateFiles certificate,
-            TlsProfile profile,
-            List<String> alpn) {
-        this(verify, verifyName, ca, serverName, certificate, profile, alpn, null);
-    }
 }

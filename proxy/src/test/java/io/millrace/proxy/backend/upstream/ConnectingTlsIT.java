@@ -75,7 +75,7 @@ class ConnectingTlsIT {
 
     private PoolTlsConfig trusting(X509Bundle authority) {
         FileRef ca = new FileRef(Certificates.writeAuthority(folder, "ca", authority), HERE);
-        return new PoolTlsConfig(true, true, ca, null, null, TlsProfile.INTERMEDIATE, List.of());
+        return new PoolTlsConfig(true, true, ca, null, null, TlsProfile.INTERMEDIATE, List.of(), null);
     }
 
     private static ClientTls load(PoolTlsConfig config, Provider provider) {
@@ -167,7 +167,9 @@ class ConnectingTlsIT {
     @Test
     void takesAnyCertificateWhereItIsNotToVerify() throws Exception {
         try (TlsBackend backend = new TlsBackend(Certificates.ecdsa("other.test"), false, 0)) {
-            connect(backend, new PoolTlsConfig(false, true, null, null, null, TlsProfile.INTERMEDIATE, List.of()));
+            connect(
+                    backend,
+                    new PoolTlsConfig(false, true, null, null, null, TlsProfile.INTERMEDIATE, List.of(), null));
             onLoop(connected.get(10, TimeUnit.SECONDS)::close);
         }
     }
@@ -180,7 +182,7 @@ class ConnectingTlsIT {
                 new CertificateFiles(new FileRef(files.chain(), HERE), new FileRef(files.key(), HERE), null, null);
         FileRef ca = new FileRef(Certificates.writeAuthority(folder, "ca", Certificates.authority()), HERE);
         try (TlsBackend backend = new TlsBackend(Certificates.rsa(NAME), true, 0)) {
-            connect(backend, new PoolTlsConfig(true, true, ca, null, certificate, TlsProfile.MODERN, List.of()));
+            connect(backend, new PoolTlsConfig(true, true, ca, null, certificate, TlsProfile.MODERN, List.of(), null));
             assertThat(backend.client.get(10, TimeUnit.SECONDS)).isEqualTo("CN=millrace");
             onLoop(connected.get(10, TimeUnit.SECONDS)::close);
         }

@@ -17,6 +17,7 @@ import com.sun.net.httpserver.HttpsExchange;
 import com.sun.net.httpserver.HttpsServer;
 import io.millrace.proxy.cli.demo.FreePorts;
 import io.millrace.proxy.config.Config;
+import io.millrace.proxy.feature.kubernetes.api.ObjectKind;
 import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.ExpectedLog;
 import io.millrace.proxy.testing.RawClient;
@@ -213,7 +214,50 @@ class GatewayBackendsIT {
         NodeKubernetes part = start();
         assertThat(part.unreadyReason()).isNull();
         assertThat(part.report().problem()).isNull();
-        assertThat(part.report().warnings()).anyMatch(text -> text.contains("no right to list and watch configmaps"));
+        assertThat(part.report().warnings().stream()
+                        .filter(text -> text.contains("no right to list and watch backendtlspolicies")))
+                .hasSize(hasCrd ? 1 : 0);
+        assertThat(status()).isEqualTo(200);
+    }
+
+    @Test
+    @Tag("kubernetes")
+    void configMapsAreListedOnlyOnceAPolicyInUseNamesOne() throws Exception {
+        serve(true);
+        api.apply(ROUTE, CA, tlsPolicy("unused", "other", VALIDATION));
+        api.fail("/api/v1/configmaps", 500);
+        assertThat(start().unreadyReason()).isNull();
+        assertThat(api.hasRefused(ObjectKind.CA_CONFIG_MAP)).isFalse();
+        api.fail("", 0);
+        change(POLICY);
+        assertThat(status()).isEqualTo(200);
+        assertThat(seen).containsExactly("app.test/");
+    }
+
+    @Test
+    @Tag("kubernetes")
+    void withoutTheRightToListConfigMapsOnlyTheBackendsOfAPolicyAreClosed() throws Exception {
+        serve(false);
+        api.apply(ROUTE, CA, POLICY);
+        api.fail("/api/v1/configmaps", 403);
+        NodeKubernetes part = start();
+        assertThat(part.unreadyReason()).isNull();
+        assertThat(status()).isEqualTo(500);
+        Await.until(
+                "the warning",
+                () -> part.report().warnings().stream()
+                        .anyMatch(text -> text.contains("no right to list and watch configmaps")));
+    }
+
+    @Test
+    @Tag("kubernetes")
+    void aReloadWhileTheApiServerFailsKeepsTheBackendsInUse() throws Exception {
+        serve(false);
+        api.apply(ROUTE);
+        NodeKubernetes part = start();
+        api.fail(".*/backendtlspolicies", 503);
+        Await.until("the outage", () -> part.report().problem() != null);
+        node.reload(file().replace("ingress:", "pool-defaults: { timeouts: { connect: 3s } }, ingress:"));
         assertThat(status()).isEqualTo(200);
     }
 

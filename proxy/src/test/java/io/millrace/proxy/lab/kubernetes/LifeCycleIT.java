@@ -32,6 +32,7 @@ import tools.jackson.databind.JsonNode;
 class LifeCycleIT {
     private static final String LEASE = "/apis/coordination.k8s.io/v1/namespaces/millrace/leases/millrace-millrace";
     private static final String SECRET = "/api/v1/namespaces/millrace/secrets/edge";
+    private static final String CONFIG_MAP = "/api/v1/namespaces/millrace/configmaps/edge";
     private static final String INGRESSES = "/apis/networking.k8s.io/v1/namespaces/shop/ingresses/";
     private static final String GATEWAY_API = "/apis/gateway.networking.k8s.io/v1/namespaces/";
     /** A failed start fails every step, and is not repeated. */
@@ -213,11 +214,10 @@ class LifeCycleIT {
     void theServiceAccountHasTheRightsThatItUsesAndNoWriteAccess() throws Exception {
         assertThat(api().auditLog()).isNotEmpty().noneMatch(call -> call.endsWith(" 403"));
         JsonApi account = new JsonApi(ApiServer.URL, api().token(Helm.NAMESPACE, Helm.RELEASE));
-        for (String path : List.of("/api/v1/pods", "/api/v1/nodes", LEASE + "-other")) {
-
+        for (String path : List.of("/api/v1/pods", "/api/v1/nodes", LEASE + "-other", CONFIG_MAP)) {
             assertThat(account.status(path)).as(path).isEqualTo(403);
         }
-        for (String path : List.of(SECRET, INGRESSES + "shop", "/api/v1/namespaces/shop/services/shop")) {
+        for (String path : List.of(SECRET, CONFIG_MAP, INGRESSES + "shop", "/api/v1/namespaces/shop/services/shop")) {
             assertThat(account.send("PATCH", path, "application/merge-patch+json", "{}")
                             .statusCode())
                     .as(path)

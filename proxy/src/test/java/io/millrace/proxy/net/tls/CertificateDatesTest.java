@@ -176,7 +176,8 @@ class CertificateDatesTest {
     }
 
     private ClientTls pool(X509Bundle own, TlsProfile profile, @Nullable ClientTls before) {
-        PoolTlsConfig config = new PoolTlsConfig(false, false, null, null, home.write("own", own), profile, List.of());
+        PoolTlsConfig config =
+                new PoolTlsConfig(false, false, null, null, home.write("own", own), profile, List.of(), null);
         return ClientTls.loadOrNull(
                 new ClientTls.Plan(config, List.of(), Set.of(), Provider.BORINGSSL), before, new Loading());
     }

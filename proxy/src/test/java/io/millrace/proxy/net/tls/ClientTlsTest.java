@@ -59,7 +59,7 @@ class ClientTlsTest {
     private ClientTls load(boolean verify, String serverName, CertificateFiles shown, Provider provider) {
         Loading loading = new Loading();
         PoolTlsConfig config =
-                new PoolTlsConfig(verify, true, ca, serverName, shown, TlsProfile.INTERMEDIATE, List.of());
+                new PoolTlsConfig(verify, true, ca, serverName, shown, TlsProfile.INTERMEDIATE, List.of(), null);
         ClientTls tls = ClientTls.loadOrNull(new ClientTls.Plan(config, HTTP, Set.of(), provider), null, loading);
         assertThat(loading.problems()).isEmpty();
         return tls;

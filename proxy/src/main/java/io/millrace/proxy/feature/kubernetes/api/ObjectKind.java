@@ -12,7 +12,7 @@ public enum ObjectKind {
     SECRET("Secret", "", "v1", "secrets"),
     /** Only the one in which the controller records hosts. */
     CONFIG_MAP("ConfigMap", "", "v1", "configmaps"),
-    /** Those of all namespaces that have the key {@code ca.crt}. */
+    /** Those of all namespaces that have the key {@code ca.crt}. They are watched once the first is needed. */
     CA_CONFIG_MAP("ConfigMap", "", "v1", "configmaps"),
     ENDPOINT_SLICE("EndpointSlice", "discovery.k8s.io", "v1", "endpointslices"),
     INGRESS_CLASS("IngressClass", "networking.k8s.io", "v1", "ingressclasses"),

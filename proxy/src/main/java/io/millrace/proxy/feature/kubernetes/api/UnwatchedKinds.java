@@ -73,14 +73,14 @@ final class UnwatchedKinds {
     }
 
     void onForbidden(ObjectKind kind) {
+        String effect = switch (kind) {
+            case BACKEND_TLS_POLICY -> "the routes of Gateways reach no Service port that was not in use before";
+            case CA_CONFIG_MAP -> "a BackendTLSPolicy finds no CA in them";
+            default -> "they are ignored";
+        };
         warn(
                 kind,
-                "no right to list and watch " + kind.resource() + " in all namespaces, so "
-                        + (kind.takesWholePort()
-                                ? "they are ignored"
-                                : kind.isOptional()
-                                        ? "the routes of Gateways reach no backend"
-                                        : "a BackendTLSPolicy finds no CA in them")
+                "no right to list and watch " + kind.resource() + " in all namespaces, so " + effect
                         + " (expected: the ClusterRole of this version's chart)");
     }
 

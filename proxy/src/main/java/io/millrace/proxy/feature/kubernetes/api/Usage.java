@@ -33,6 +33,7 @@ final class Usage {
 
     private final Set<String> classlessBeforeList = new HashSet<>();
     private Predicate<ApiObject> isRead = object -> false;
+    private boolean needsCaConfigMaps;
 
     Usage(String className, Function<ObjectKey, ObjectStore.@Nullable Stored> stored) {
         this.className = className;
@@ -87,9 +88,12 @@ final class Usage {
                 .forEach(each -> leftOut.set(hash(object.key().kind(), each)));
     }
 
-    /** Asks for a list if an object of the kind with this key, group or Gateway was left out. */
+    /** Asks for a list if an object of the kind with this key, group or Gateway was left out, or the kind is not watched yet. */
     void need(ObjectKind kind, Object selector) {
-        if (!leftOut.isEmpty() && leftOut.get(hash(kind, selector))) {
+        if (kind == ObjectKind.CA_CONFIG_MAP && !needsCaConfigMaps) {
+            needsCaConfigMaps = true;
+            wanted.add(kind);
+        } else if (!leftOut.isEmpty() && leftOut.get(hash(kind, selector))) {
             wanted.add(kind);
         }
     }

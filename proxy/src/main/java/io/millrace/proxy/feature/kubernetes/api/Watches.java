@@ -17,6 +17,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
@@ -96,7 +97,15 @@ public final class Watches implements AutoCloseable {
 
     /** Starts, and waits until each first list has arrived or failed. */
     public void start(Duration patience) throws InterruptedException {
-        all.forEach(each -> each.thread.execute(each::poll));
+        for (OfKind each : all) {
+            if (each.kind == ObjectKind.CA_CONFIG_MAP) {
+                // The server cannot select them by key, so it would send every ConfigMap of the cluster.
+                each.listed = true;
+                firstAttempts.countDown();
+            } else {
+                each.start();
+            }
+        }
         var unused = firstAttempts.await(patience.toNanos(), TimeUnit.NANOSECONDS);
     }
 
@@ -104,7 +113,7 @@ public final class Watches implements AutoCloseable {
     public boolean complete(long deadlineNanos) throws InterruptedException {
         synchronized (store) {
             while (!store.isComplete()) {
-                all.stream().filter(each -> store.wantsList(each.kind)).forEach(each -> each.watch.close());
+                all.stream().filter(each -> store.wantsList(each.kind)).forEach(OfKind::listAgain);
                 if (problem() != null || clock.getAsLong() - deadlineNanos > 0) {
                     return false;
                 }
@@ -165,6 +174,7 @@ public final class Watches implements AutoCloseable {
         /** During a list, the objects that it has not had yet. */
         private Set<ObjectKey> unseen = new HashSet<>();
 
+        private final AtomicBoolean started = new AtomicBoolean();
         private boolean attempted;
         private boolean wasServed;
         private boolean listing;
@@ -182,7 +192,18 @@ public final class Watches implements AutoCloseable {
             this.watch = versions.getFirst();
         }
 
-        void poll() {
+        void start() {
+            if (started.compareAndSet(false, true)) {
+                thread.execute(this::poll);
+            }
+        }
+
+        void listAgain() {
+            watch.close();
+            start();
+        }
+
+        private void poll() {
             long revision = store.revision(kind);
             boolean wasListed = listed;
             int recoveriesBefore = recoveries.get();

@@ -39,8 +39,8 @@ public record BackendTls(String hostname, BackendTrust trust) {
         }
     }
 
-    /** A step with a memory: whether a route has used this port while the policies were current. It lasts while one uses it. */
-    private record WasKnown(ObjectKey service, String portName) implements Inputs.Query<AtomicBoolean> {
+    /** Whether a route has used this port while the policies were current. It lasts while one uses it. */
+    private record WasKnown(ObjectKey service, String portName) implements Inputs.Memory<AtomicBoolean> {
         @Override
         public AtomicBoolean compute(Inputs inputs) {
             return new AtomicBoolean();

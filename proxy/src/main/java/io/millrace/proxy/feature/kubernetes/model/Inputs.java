@@ -35,6 +35,9 @@ public final class Inputs {
         V compute(Inputs inputs);
     }
 
+    /** A query that reads nothing, and whose mutable result also outlasts a change of the section {@code kubernetes}. */
+    interface Memory<V> extends Query<V> {}
+
     /** A result that the translation itself has read, and that has changed since. */
     public record Revised(Object before, Object after) {}
 
@@ -179,7 +182,7 @@ public final class Inputs {
         if (next != file) {
             KubernetesConfig nextSettings = next.find(KubernetesConfig.class);
             if (!settings.equals(nextSettings)) {
-                return new Inputs(store, next);
+                return withOnlyMemories(next);
             }
             file = next;
             settings = nextSettings;
@@ -188,6 +191,18 @@ public final class Inputs {
             suspect(results.get(new FileRevision()));
         }
         return this;
+    }
+
+    private Inputs withOnlyMemories(Config next) {
+        Inputs fresh = new Inputs(store, next);
+        for (Result old : results.values()) {
+            if (old.query instanceof Memory<?>) {
+                Result kept = fresh.results.computeIfAbsent(old.query, Result::new);
+                kept.value = old.value;
+                fresh.unread.add(kept);
+            }
+        }
+        return fresh;
     }
 
     /** Runs a translation on one consistent view of the store. */

@@ -483,14 +483,16 @@ public final class UdpRelay implements FlowEvents<UdpFlow>, MemoryHolder {
         FlowKey key = moved.perEndpoint() ? new FlowKey(clientKey, endpoint) : clientKey;
         // The kernel may have sent a client to another worker when an address got its own sockets.
         UdpFlow twin = table.findOrNull(key);
-        if (twin != null && twin.heardNanos() - moved.progress().heardNanos() > 0) {
+        UdpSettings ofListener = settings.get();
+        UdpSettings current =
+                ofListener.route() == null ? ofListener : ofListener.route().of(endpoint);
+        if (current == null
+                || (twin != null && twin.heardNanos() - moved.progress().heardNanos() > 0)) {
             TransferMessage.close(descriptor);
             return;
         } else if (twin != null) {
             table.end(twin, FlowEnd.IDLE);
         }
-        UdpRoute route = settings.get().route();
-        UdpSettings current = route == null ? settings.get() : route.of(endpoint);
         UdpFlow flow = new UdpFlow(key, this, worker, port, moved.client(), moved.local(), endpoint, null, current);
         flow.adopt(moved, descriptor);
         seats.take();

@@ -39,18 +39,6 @@ public record UdpSettings(
     /** As long as ICMP messages may take that say that nobody listens. */
     static final long UNANSWERED_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-    public UdpSettings(
-            PoolRef poolRef,
-            Networks clients,
-            long idleNanos,
-            int responses,
-            int requests,
-            FlowLimits limits,
-            AccessLog accessLog,
-            List<PortRange> ranges) {
-        this(poolRef, clients, idleNanos, responses, requests, limits, accessLog, ranges, null);
-    }
-
     /** These settings for a listener without a pool of its own. */
     public UdpSettings routedBy(FlowChooser chooserOrNull) {
         Map<String, UdpSettings> byPool = new HashMap<>();

@@ -119,8 +119,8 @@ class UdpRelayIT {
         ConfigReader.Valid valid = (ConfigReader.Valid) ConfigReader.read("t.yaml", text);
         Pool pool = RoutedPools.of(Pools.none(1, 3).next(valid.config().pools(), null, Map.of()))
                 .named("app");
-        UdpSettings settings =
-                new UdpSettings(pool.ref(), null, idleNanos, 0, 0, new FlowLimits(10_000, 10_000), null, List.of());
+        UdpSettings settings = new UdpSettings(
+                pool.ref(), null, idleNanos, 0, 0, new FlowLimits(10_000, 10_000), null, List.of(), null);
         UdpRelay relay = worker.loop()
                 .submit(() ->
                         new UdpRelay("dns", worker, () -> settings, () -> null, new FlowCounts(), seats, counters))
