@@ -124,6 +124,8 @@ final class CheckTransport {
             return wanted.tls() ? "its check does not use TLS" : "its check uses TLS";
         } else if (wanted.tls() && (tracked ? checked : server).has("crt") && !inheritsTls(server)) {
             return "its check has no client certificate, because it does not go to the traffic's port";
+        } else if (http && wanted.proto().equals("fcgi") != usesFastCgi(server)) {
+            return usesFastCgi(server) ? "its check uses FastCGI" : "its check uses HTTP, not FastCGI";
         } else if (http && wanted.needsHttp2() && !offersHttp2(server)) {
             return "its check uses HTTP/1.1";
         } else if (!http
@@ -146,6 +148,10 @@ final class CheckTransport {
     private boolean usesTls(ServerLine server) {
         return isType("tls|https")
                 || (inheritsTls(server) && (isType("http") ? !expectsBadRequest() : check.has("steps")));
+    }
+
+    boolean usesFastCgi(ServerLine server) {
+        return isType("https?") && server.option("proto").equals("fcgi") && goesToTraffic(server);
     }
 
     private boolean offersHttp2(ServerLine server) {

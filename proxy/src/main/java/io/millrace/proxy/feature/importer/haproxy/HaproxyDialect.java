@@ -60,6 +60,7 @@ public final class HaproxyDialect implements Dialect {
         // A frontend's log lines choose among the global ones.
         global.all("log").forEach(Directive::readAll);
         WithoutEffect.excuse(global, List.of());
+        model.applications().values().forEach(section -> WithoutEffect.excuse(section, List.of()));
         proxies.forEach(proxy ->
                 WithoutEffect.excuse(proxy, proxy.is(ProxySection.Role.POOL) ? pools.servers(proxy) : List.of()));
     }
@@ -68,7 +69,7 @@ public final class HaproxyDialect implements Dialect {
     private static void translateOther(Directive section, HaproxyModel model) {
         Translation out = model.out();
         switch (section.name()) {
-            case "global", "defaults", "frontend", "backend", "listen" -> {}
+            case "global", "defaults", "frontend", "backend", "listen", "fcgi-app" -> {}
             case "ring", "log-profile", "traces" -> out.ignored(section);
             case "resolvers" -> resolvers(section, model);
             case "userlist" -> leaveOut(section, out, "users and passwords are not copied");

@@ -36,6 +36,7 @@ final class HaproxyModel {
     private final ProxySection global;
     private final List<ProxySection> frontends = new ArrayList<>();
     private final Map<String, ProxySection> backends = new LinkedHashMap<>();
+    private final Map<String, ProxySection> applications = new HashMap<>();
     private final Map<String, Directive> others = new HashMap<>();
     private final Map<Path, Optional<SourceFile>> files = new HashMap<>();
     private final Map<ProxySection, String> rates = new HashMap<>();
@@ -71,6 +72,8 @@ final class HaproxyModel {
                 } else {
                     add(proxy);
                 }
+            } else if (section.name().equals("fcgi-app")) {
+                applications.put(section.arg(0), new ProxySection(section, List.of(), usableLines(section)));
             } else {
                 others.put(section.name() + " " + section.arg(0), section);
             }
@@ -82,7 +85,7 @@ final class HaproxyModel {
         httpFragment = sections.stream().noneMatch(section -> section.name().equals("defaults"))
                 && lines.stream().noneMatch(line -> line.name().equals("mode"))
                 && lines.stream()
-                        .anyMatch(line -> line.name().matches("http-re.*|option forwardfor|redirect|reqadd")
+                        .anyMatch(line -> line.name().matches("http-re.*|option forwardfor|redirect|reqadd|.*fcgi-app")
                                 || line.args().stream().anyMatch(word -> word.matches("(path|hdr)([_(].*)?")));
     }
 
@@ -138,6 +141,11 @@ final class HaproxyModel {
 
     Map<String, ProxySection> backends() {
         return backends;
+    }
+
+    /** The fcgi-app sections. */
+    Map<String, ProxySection> applications() {
+        return applications;
     }
 
     /** See {@link SpareBackends}. */

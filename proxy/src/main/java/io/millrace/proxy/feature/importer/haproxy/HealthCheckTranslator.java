@@ -128,6 +128,10 @@ final class HealthCheckTranslator {
             connection.writeDestination();
             probe(kind, rules, owner, connection.usesTls());
             connection.writeProtocols(kind != null && kind.name().equals("option ssl-hello-chk"));
+            FastCgiApp app = FastCgiApp.of(owner, model);
+            if (kind != null && app != null && servers.stream().anyMatch(connection::usesFastCgi)) {
+                app.locateScript(check, kind);
+            }
             timing(server, owner);
             pool.put("health-check", check);
             transport = connection;

@@ -34,7 +34,7 @@ final class KeywordOutcomes {
             tune.bufsize, tune.http.maxhdr, tune.h2.max-concurrent-streams, tune.h2.fe.max-concurrent-streams,
             tune.h2.fe.max-total-streams, tune.ssl.lifetime, option http-buffer-request,
             rsprep, rspirep, errorfile, errorfiles, errorloc, errorloc302, errorloc303, http-error, option external-check,
-            external-check command""");
+            external-check command, use-fcgi-app, filter fcgi-app, docroot, index, path-info, set-param, pass-header""");
 
     private static final Set<String> TUNING = names("""
             daemon, master-worker, chroot, user, group, uid, gid, pidfile, nbproc, nbthread, thread-groups,
@@ -67,7 +67,8 @@ final class KeywordOutcomes {
             anonkey, prealloc-fd, http-err-codes, http-fail-codes, max-session-srv-conns,
             hash-preserve-affinity, option http-use-proxy-header, trace, nosepoll,
             option independant-streams, no insecure-fork-wanted, no insecure-setuid-wanted, thread-hard-limit,
-            force-cfg-parser-pause, stats show-version""");
+            force-cfg-parser-pause, stats show-version,
+            option keep-conn, option get-values, option mpxs-conns, option max-reqs""");
 
     /** Settings of the process, and of parts that are left out as a whole. */
     private static final Pattern TUNING_FAMILIES = Pattern.compile("""
@@ -111,6 +112,7 @@ final class KeywordOutcomes {
             unique-id-format : request IDs have Millrace's format
             monitor fail : the monitor URI always returns 200; the admin API has /ready?pool=NAME
             http-check send-state : checks do not send the server's state
+            log-stderr : what scripts write to STDERR goes to the process log, for at most ten requests a second
             email-alert : no mail is sent; see alarms
             lua-load, lua-load-per-thread : the script is not loaded; rules that use it are refused""");
 

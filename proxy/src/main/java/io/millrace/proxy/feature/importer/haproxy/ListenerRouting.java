@@ -126,7 +126,8 @@ final class ListenerRouting {
 
     private void writeHttp(List<DraftRoute> routes) {
         if (routes.stream().flatMap(route -> route.match().stream()).anyMatch(one -> one.subject() == Subject.PATH)
-                || routes.stream().anyMatch(route -> route.body().has("rewrite"))) {
+                || routes.stream()
+                        .anyMatch(route -> Stream.of("rewrite", "fastcgi").anyMatch(route.body()::has))) {
             keys.put("path-form", "raw");
             if (routes.stream()
                     .anyMatch(route ->

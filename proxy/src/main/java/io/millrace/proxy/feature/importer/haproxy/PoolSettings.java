@@ -115,7 +115,8 @@ final class PoolSettings {
         Mapping keys = Mapping.of("tls", server.has("ssl") ? tls(server, http) : null);
         boolean h2 = server.option("proto").equals("h2")
                 || (server.has("ssl") && server.option("alpn").equals("h2"));
-        if (http && (h2 || (server.has("ssl") && !server.option("alpn").contains("h2")))) {
+        boolean h1 = server.has("ssl") && !server.option("alpn").contains("h2");
+        if (http && (h2 || h1) && !server.option("proto").equals("fcgi")) {
             keys.put("upstream-protocol", h2 ? "h2" : "h1");
         }
         keys.put("proxy-protocol", server.proxyProtocol());

@@ -101,16 +101,15 @@ final class PoolTranslator {
         return servers.computeIfAbsent(backend, key -> {
             List<ServerLine> lines = new ArrayList<>();
             backend.matching("server|server-template")
-                    .forEach(line ->
-                            model.guard(line, () -> lines.add(ServerLine.read(line, backend, model.global()))));
+                    .forEach(line -> model.guard(line, () -> lines.add(ServerLine.read(line, backend, model))));
             ProxySection spare = model.spares().get(backend);
             if (spare != null) {
                 enter(spare);
                 spare.matching("server|server-template")
                         .forEach(line -> model.guard(
                                 line,
-                                () -> lines.add(ServerLine.read(line, spare, model.global())
-                                        .asBackup())));
+                                () -> lines.add(
+                                        ServerLine.read(line, spare, model).asBackup())));
             }
             return lines;
         });

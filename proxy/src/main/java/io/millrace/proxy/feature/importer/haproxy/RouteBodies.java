@@ -45,6 +45,10 @@ final class RouteBodies {
                             "request-headers",
                             oneOrList(withProxyReports(requestHeaders(state, backend, bind, model), backend, bind)))
                     .put("compression", compression(sections));
+            FastCgiApp app = FastCgiApp.of(backend, model);
+            if (app != null) {
+                app.write(body, state);
+            }
         }
         if (backend != null) {
             Mapping pages = new ErrorFiles(model).pages(backend).putAll(body.child("error-pages"));

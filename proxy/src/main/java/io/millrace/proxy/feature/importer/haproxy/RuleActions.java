@@ -40,7 +40,9 @@ final class RuleActions {
         FormatText format = new FormatText(model, bind, rule);
         String action = rule.action();
         rule.section().noteRule(rule.line(), true);
-        if (HeaderRules.handles(rule)) {
+        if (rule.ruleSet().matches(FastCgiApp.RULES)) {
+            new FastCgiApp(rule.section(), model).apply(rule, state, format, bind.frontend());
+        } else if (HeaderRules.handles(rule)) {
             new HeaderRules(rule, format, model.out()).apply(state, statuses);
         } else if (action.equals("return") && !statuses.isEmpty()) {
             replaceErrors(rule, statuses, state);
@@ -197,7 +199,7 @@ final class RuleActions {
         }
         boolean losesHttp = model.isHttp(backend) && !bind.http();
         if (losesHttp
-                && !backend.matching("http-.*|r(eq|sp).*|redirect|block|stats .*|option forwardfor").stream()
+                && !backend.matching("http-.*|r(eq|sp).*|redirect|block|stats .*|option forwardfor|.*fcgi-app").stream()
                         .allMatch(line -> line.name().matches("http-(check|reuse).*"))) {
             throw new Untranslatable("a TCP listener cannot apply this backend's HTTP rules; give it an HTTP listener");
         }
@@ -216,7 +218,13 @@ final class RuleActions {
             return unavailable(backend, state);
         }
         state.action = Mapping.of("pool", pool);
-        return new Next(RuleOrder.response(backend, bind, false), state);
+        List<ProxyRule> rules = RuleOrder.response(backend, bind, false);
+        FastCgiApp app = FastCgiApp.of(backend, model);
+        if (app != null) {
+            state.params.putAll(app.defaults(bind.frontend()));
+            rules = Condition.union(RuleOrder.rules(app.section(), FastCgiApp.RULES), rules);
+        }
+        return new Next(rules, state);
     }
 
     private Next unavailable(ProxySection section, RuleState state) {

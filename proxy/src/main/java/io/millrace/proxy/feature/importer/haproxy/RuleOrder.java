@@ -96,7 +96,7 @@ final class RuleOrder {
         return rules;
     }
 
-    private static List<ProxyRule> rules(ProxySection section, String... names) {
+    static List<ProxyRule> rules(ProxySection section, String... names) {
         List<ProxyRule> rules = new ArrayList<>();
         for (String name : names) {
             for (Directive line : section.matching(name)) {

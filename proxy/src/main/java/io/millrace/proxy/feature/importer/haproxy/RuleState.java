@@ -34,6 +34,7 @@ final class RuleState {
     final List<ResponseEdits> responseEdits = new ArrayList<>();
     final Set<String> usedCaches = new HashSet<>();
     final Mapping policies = new Mapping();
+    final Mapping params = new Mapping();
     HeaderChanges headers = HeaderChanges.NONE;
 
     @Nullable
@@ -54,6 +55,7 @@ final class RuleState {
         copy.responseEdits.addAll(responseEdits);
         copy.usedCaches.addAll(usedCaches);
         copy.policies.putAll(policies);
+        copy.params.putAll(params);
         copy.headers = headers;
         copy.rewrite = rewrite;
         copy.backend = backend;

@@ -22,10 +22,10 @@ record ServerLine(Directive line, String name, HaproxyAddress address, LineOptio
                     + "|pool-(conn-name|low-conn|max-conn|purge-delay)"
                     + "|idle-ping|check-pool-conn-name|(client-)?sigalgs|max-reuse|tcp-ut|agent-(addr|inter|port|send)|hash-key|log-proto|shard";
 
-    static ServerLine read(Directive line, ProxySection backend, ProxySection global) {
+    static ServerLine read(Directive line, ProxySection backend, HaproxyModel model) {
         int at = line.name().equals("server") ? 1 : 2;
         List<String> words = new ArrayList<>();
-        global.all("ssl-default-server-options").forEach(defaults -> words.addAll(defaults.args()));
+        model.global().all("ssl-default-server-options").forEach(defaults -> words.addAll(defaults.args()));
         for (Directive defaults : backend.all("default-server")) {
             if (backend.lines().indexOf(defaults) < backend.lines().indexOf(line)) {
                 words.addAll(defaults.args());
@@ -45,9 +45,8 @@ record ServerLine(Directive line, String name, HaproxyAddress address, LineOptio
         } else if ((address.host().isEmpty() && address.portNumber() == 0)
                 || address.port().matches("[0-9]+-.*")) {
             throw new Untranslatable("an endpoint needs one address of its own; write it");
-        } else if ("fcgi".equals(options.get("proto"))) {
-            throw new Untranslatable("Millrace has no FastCGI; put a web server in front of the application");
         }
+        FastCgiApp.checkServer("fcgi".equals(options.get("proto")), backend, model);
         // Every address of a name becomes an endpoint, whatever the number of a template's servers.
         return new ServerLine(line, line.readAll().get(0), address, options);
     }

@@ -33,6 +33,7 @@ final class WithoutEffect {
             timeout http-.*, monitor-uri, unique-id-header, tune.bufsize, tune.http.maxhdr : LISTENER, HTTP
             (http-request|http-after-response) .*, redirect, block, req.*, error.*, http-error : HTTP
             http-response .*, rsp.*, compression .*, option (forwardfor|http-(?!check).*), unique-id-header : FORWARDS
+            docroot, index, path-info, set-param, pass-header, use-fcgi-app, filter fcgi-app : FORWARDS
             tcp-request content .*, stats .* : USED
             server.*, source, retries, stick .*, (con|srv)timeout, timeout (connect|server|tunnel), \
               http-send-name-header, use-server : POOL
