@@ -27,6 +27,7 @@ public final class FastCgiParams {
     private byte[] bytes;
     private int length;
     private boolean oversized;
+    private boolean hasPathInfo;
 
     /** {@code reserved} has the names that only {@link #set} writes. */
     public FastCgiParams(Set<String> reserved) {
@@ -40,6 +41,7 @@ public final class FastCgiParams {
         this.bytes = Arrays.copyOf(other.bytes, other.length + moreBytes);
         this.length = other.length;
         this.oversized = other.oversized;
+        this.hasPathInfo = other.hasPathInfo;
     }
 
     /** Adds a parameter, unless its name is reserved. */
@@ -53,6 +55,11 @@ public final class FastCgiParams {
         beginPair(name.length(), value.length());
         append(name);
         append(value);
+        hasPathInfo |= name.equals("PATH_INFO");
+    }
+
+    public boolean hasPathInfo() {
+        return hasPathInfo;
     }
 
     /**

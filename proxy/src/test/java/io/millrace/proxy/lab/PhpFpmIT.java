@@ -86,6 +86,33 @@ class PhpFpmIT {
     }
 
     @Test
+    void pathInfoDoesNotLeadToTheStatusPage() throws Exception {
+        Files.writeString(directory.resolve("VERSION"), "1");
+        try (TestNode node = TestNode.start(1, """
+                listeners:
+                  - name: web
+                    bind: 127.0.0.1:0
+                    protocol: http
+                    routes:
+                      - { fastcgi: { remote-root: "%s" }, pool: php }
+                      - { match: { path: =/fpm }, fastcgi: { remote-root: /, index: =/status }, pool: php }
+                pools: [ { name: php, endpoints: [ "unix:%s" ] } ]
+                """.formatted(directory, socket))) {
+            try (PhpFpm _ = new PhpFpm(directory, socket, "")) {
+                // PHP finds VERSION in place of the script, and takes the start of PATH_INFO for its name.
+                assertThat(get(node, "/VERSION/x.php/status/12345").status()).isEqualTo(404);
+                assertThat(get(node, "/fpm").text()).contains("active processes");
+            }
+            try (PhpFpm _ = new PhpFpm(directory, socket, "php_admin_flag[cgi.fix_pathinfo] = off")) {
+                for (String target : List.of("/index.php/status", "/index.php/status?json&full", "/index.php/ping")) {
+                    assertThat(get(node, target).status()).as(target).isEqualTo(404);
+                }
+                assertThat(get(node, "/index.php/a").text()).isEqualTo("/index.php/a /a ");
+            }
+        }
+    }
+
+    @Test
     @Tag("applications")
     void aFullBacklogAndAReloadLoseNoRequest() throws Exception {
         try (PhpFpm php = new PhpFpm(directory, socket, "listen.backlog = 1");

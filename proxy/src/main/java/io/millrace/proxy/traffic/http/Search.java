@@ -8,6 +8,7 @@ import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.backend.pool.PoolRef;
 import io.millrace.proxy.backend.upstream.Endpoint;
 import io.millrace.proxy.config.Priority;
+import io.millrace.proxy.config.UpstreamProtocol;
 import io.millrace.proxy.stats.tally.Course;
 import io.millrace.proxy.traffic.policy.RoutePlan;
 import java.util.List;
@@ -166,7 +167,13 @@ final class Search extends EndpointSearch {
     @Override
     protected List<PoolRef> routedPools() {
         RoutePlan plan = owner.routeAfterReloadOrNull();
-        return plan == null ? List.of() : plan.pools();
+        // A request that has no script cannot go over FastCGI, and one that has a script is meant for its old servers.
+        boolean hasScript = exchange.fastCgiParams() != null;
+        return plan == null
+                ? List.of()
+                : plan.pools().stream()
+                        .filter(ref -> hasScript == (ref.get().upstreamProtocol() == UpstreamProtocol.FASTCGI))
+                        .toList();
     }
 
     @Override

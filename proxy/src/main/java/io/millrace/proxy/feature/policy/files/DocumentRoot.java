@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param followLinks whether a symbolic link may lead out of the directory
  */
 @NullMarked
-record DocumentRoot(Path realRoot, boolean followLinks, PrivateFiles hidden) {
+record DocumentRoot(Path realRoot, boolean followLinks, PrivateFiles hidden, boolean hidesSources) {
 
     /** A regular file or a directory. {@code relative} is the requested path, which for a link is not the real one. */
     record Entry(DocumentRoot root, Path relative, String name, Path realPath, BasicFileAttributes attributes) {}
@@ -27,7 +27,11 @@ record DocumentRoot(Path realRoot, boolean followLinks, PrivateFiles hidden) {
     /** Returns null if the directory does not exist now. */
     static @Nullable DocumentRoot resolve(Path root, boolean followLinks, PrivateFiles hidden) throws IOException {
         Path real = realPath(root);
-        return real == null ? null : new DocumentRoot(real, followLinks, hidden);
+        return real == null ? null : new DocumentRoot(real, followLinks, hidden, hidden.hidesSources());
+    }
+
+    DocumentRoot withoutSources() {
+        return new DocumentRoot(realRoot, followLinks, hidden, true);
     }
 
     /**
@@ -37,7 +41,7 @@ record DocumentRoot(Path realRoot, boolean followLinks, PrivateFiles hidden) {
     @Nullable
     Entry find(Path relative, String name) throws IOException {
         Entry entry = findWithSources(relative, name);
-        return entry != null && hidden.hidesSources() && SourceFiles.isSource(entry) ? null : entry;
+        return entry != null && hidesSources && SourceFiles.isSource(entry) ? null : entry;
     }
 
     /** The same, but it also finds the source code that must not be served. */

@@ -43,8 +43,15 @@ final class FileLookup {
     private final @Nullable FilePath prefix;
     private final FileThreads threads;
     private final PrivateFiles hidden;
+    private final boolean ofScripts;
 
-    FileLookup(StaticConfig config, List<OwnPath> fallbackPaths, FileThreads threads, PrivateFiles hidden) {
+    /** @param ofScripts whether it is a {@code fastcgi} route, whose requests may outlast their configuration */
+    FileLookup(
+            StaticConfig config,
+            List<OwnPath> fallbackPaths,
+            FileThreads threads,
+            PrivateFiles hidden,
+            boolean ofScripts) {
         this.config = config;
         this.index = config.index().stream().map(name -> checked("/" + name)).toList();
         this.fallback = config.fallback() == null ? null : checked(config.fallback());
@@ -52,6 +59,7 @@ final class FileLookup {
         this.prefix = config.stripPrefix() == null ? null : checked(config.stripPrefix());
         this.threads = threads;
         this.hidden = hidden;
+        this.ofScripts = ofScripts;
     }
 
     private static FilePath checked(String configured) {
@@ -141,7 +149,7 @@ final class FileLookup {
         for (Path configured : directories) {
             DocumentRoot root = DocumentRoot.resolve(configured, config.followLinks(), hidden);
             if (root != null) {
-                roots.add(root);
+                roots.add(ofScripts ? root.withoutSources() : root);
             }
         }
         return roots;

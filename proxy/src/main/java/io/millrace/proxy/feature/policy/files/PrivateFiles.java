@@ -72,16 +72,17 @@ final class PrivateFiles implements FeaturePart {
     public Prepared<Void> prepare(Config next) {
         Names before = names;
         boolean hidSources = hidesSources;
-        hidesSources = hidSources
-                || next.pools().stream().anyMatch(pool -> pool.upstream().protocol() == UpstreamProtocol.FASTCGI);
+        boolean runsScripts =
+                next.pools().stream().anyMatch(pool -> pool.upstream().protocol() == UpstreamProtocol.FASTCGI);
+        hidesSources = hidSources || runsScripts;
         add(Objects.requireNonNull(next.find(PrivatePaths.class)));
-        return new Prepared<>(null, () -> {}, () -> {
+        return new Prepared<>(null, () -> hidesSources = runsScripts, () -> {
             hidesSources = hidSources;
             names = before.withVersion(names.version() + 1);
         });
     }
 
-    /** Whether the node has had a {@code fastcgi} route. Any root may lead to its scripts, by a link or a mount. */
+    /** Whether the configuration has a {@code fastcgi} route. Any root may lead to its scripts, by a link or a mount. */
     boolean hidesSources() {
         return hidesSources;
     }

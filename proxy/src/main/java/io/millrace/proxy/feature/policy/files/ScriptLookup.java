@@ -159,10 +159,12 @@ final class ScriptLookup {
         if (front == null || (root != null && !mayRun(front))) {
             return null;
         }
-        // Frameworks serve /x/index.php/admin as /admin too.
+        // Frameworks serve /x/index.php/admin and /index.phpadmin as /admin too.
         String decoded = FilePath.decode(requested);
         if (front.endsWith(SourceFiles.SCRIPT_ENDING)
-                && (decoded == null || decoded.contains(front.substring(front.lastIndexOf('/')) + "/"))) {
+                && (decoded == null
+                        || decoded.startsWith(front)
+                        || decoded.contains(front.substring(front.lastIndexOf('/')) + "/"))) {
             return null;
         }
         List<OwnPath> ownPaths = pathsBefore.apply(front).stream()

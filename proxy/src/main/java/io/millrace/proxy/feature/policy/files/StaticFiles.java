@@ -87,7 +87,7 @@ final class StaticFiles implements LocalAction {
         PolicyScope scope = context.scope();
         String pool = config.elsePool();
         this.hidden = context.part(PrivateFiles.class);
-        this.lookup = new FileLookup(config, fallbackPaths(config, context), threads, hidden);
+        this.lookup = new FileLookup(config, fallbackPaths(config, context), threads, hidden, scripts != null);
         this.mounted = mounted;
         this.pathForm = context.match().pathForm();
         this.scripts = scripts;

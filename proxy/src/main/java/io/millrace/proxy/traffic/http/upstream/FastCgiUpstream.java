@@ -1,5 +1,6 @@
 package io.millrace.proxy.traffic.http.upstream;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.util.Objects.requireNonNull;
 
 import io.millrace.healthcheck.fastcgi.FastCgiParams;
@@ -58,6 +59,14 @@ final class FastCgiUpstream extends LoneUpstream
 
     /** More than the padding and the records that end a response. */
     private static final int END_BYTES = 64;
+
+    /** php-fpm sends exactly these lines with its ping and status pages. */
+    private static final String STATUS_PAGE_HEADERS = """
+            Expires: Thu, 01 Jan 1970 00:00:00 GMT\r
+            Cache-Control: no-cache, no-store, must-revalidate, max-age=0\r
+            """;
+
+    private static final byte[] NOT_FOUND = "HTTP/1.1 404 Not Found\r\nContent-Length: 0\r\n\r\n".getBytes(ISO_8859_1);
 
     private final HttpWorker http;
     private final Worker worker;
@@ -206,8 +215,14 @@ final class FastCgiUpstream extends LoneUpstream
     public void onHead(byte[] statusLine, byte[] headers, int headersLength) {
         BackendCall current = requireNonNull(call);
         ResponseHead head = http.takeResponseHead();
-        head.feed(statusLine, 0, statusLine.length);
-        head.feed(headers, 0, headersLength);
+        // PHP takes its status path from PATH_INFO if cgi.fix_pathinfo is 0, or if the script is missing below a file.
+        if (requireNonNull(current.fastCgiParams()).hasPathInfo()
+                && new String(headers, 0, headersLength, ISO_8859_1).contains(STATUS_PAGE_HEADERS)) {
+            head.feed(NOT_FOUND, 0, NOT_FOUND.length);
+        } else {
+            head.feed(statusLine, 0, statusLine.length);
+            head.feed(headers, 0, headersLength);
+        }
         if (head.advance() == Progress.COMPLETE) {
             HttpDate.addTo(head);
             head.adoptAdded();

@@ -22,8 +22,11 @@ import org.junit.jupiter.api.io.TempDir;
 final class FastCgiPathsIT {
 
     private static final List<String> SOURCES = List.of(("UP.PHP a.phtml a.phar a.php5 a.phps db.inc db.inc.txt"
-                    + " wp-config.php.bak wp-config.bak a.php~ a.php.gz a.php. a.module .env .git/config")
+                    + " wp-config.php.bak wp-config.bak a.php~ a.php.gz a.php. a.php_old db.inc.gz a.module .env .git/config")
             .split(" ", -1));
+
+    private static final List<String> DOWNLOADS =
+            List.of("net.income.csv", "acme.inc.pdf", "db.bak", "lib-1.0.module", "index.theme", "my.phpstorm.zip");
 
     @TempDir
     private static Path directory;
@@ -39,7 +42,11 @@ final class FastCgiPathsIT {
             write(name.replace('_', ' '), "source");
         }
         for (String name : SOURCES) {
-            write(name, "source");
+            write(name, name.matches("(?i).*[.](ph[pt].*|gz)") ? "source" : "<html><?php source");
+        }
+        write("short.inc", "\n<? source");
+        for (String name : DOWNLOADS) {
+            write(name, "<?xml?>");
         }
         for (String name : List.of("a.css", "a.inc.js", "up.jpg", "x.php.jpg", "docs/index.html", "../outside/o.txt")) {
             write(name, "file");
@@ -181,6 +188,7 @@ final class FastCgiPathsIT {
             expect("plain /%1$s FRONT\nnone /%1$s 404\nstatic /www/%1$s 404".formatted(name));
         }
         expect("""
+                none   /short.inc      404
                 none   /a.php%20       404
                 none   /a.php%00       404
                 none   /a.php;x        404
@@ -192,6 +200,11 @@ final class FastCgiPathsIT {
                 static /www/a.css      file
                 spa    /missing        404
                 """);
+    }
+
+    @Test
+    void aFileWithASimilarNameAndNoCodeIsServed() {
+        DOWNLOADS.forEach(name -> expect("plain /%1$s <?xml?>\nstatic /www/%1$s <?xml?>".formatted(name)));
     }
 
     @Test
@@ -215,6 +228,8 @@ final class FastCgiPathsIT {
                 guarded /uploads/up.php/x       404
                 guarded /uploads/up%2ephp/      404
                 guarded /uploads/               404
+                guarded /uploads/up.php/x.php/y 404
+                guarded /uploads//up.php/x      FRONT
                 """);
     }
 
@@ -233,6 +248,7 @@ final class FastCgiPathsIT {
                 guarded /index.php/staff/x      404
                 guarded /index.php/staff/%0a    404
                 guarded /x/index.php/staff      404
+                guarded /index.phpstaff         404
                 guarded /index.php/open         /index.php /index.php /open
                 guarded /login.php              /login.php /login.php
                 guarded /login.php/x            /login.php /login.php /x

@@ -68,7 +68,7 @@ final class HotFilesTest {
         }
         StaticConfig config = new StaticConfig(List.of(root), List.of(), null, null, false, false);
         LookupResult result = new FileLookup(
-                        config, List.of(), new FileThreads(4), new PrivateFiles(() -> 0, List.of()))
+                        config, List.of(), new FileThreads(4), new PrivateFiles(() -> 0, List.of()), false)
                 .find(FilePath.parse(path), true, largeBytes, worker);
         hot.put(key(1, path), result, nowNanos);
         return result;
