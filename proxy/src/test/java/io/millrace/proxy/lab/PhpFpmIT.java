@@ -3,8 +3,10 @@ package io.millrace.proxy.lab;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.proxy.cli.demo.FreePorts;
+import io.millrace.proxy.net.loop.Transport;
 import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.ExpectedLog;
+import io.millrace.proxy.testing.NotOn;
 import io.millrace.proxy.testing.RawClient;
 import io.millrace.proxy.testing.TestNode;
 import io.millrace.proxy.testing.WireResponse;
@@ -21,6 +23,9 @@ import org.junit.jupiter.api.io.TempDir;
 /** The {@code fastcgi} action with the real php-fpm. */
 @Tag("lab")
 @ExpectedLog("php")
+@NotOn(
+        value = {Transport.NIO, Transport.IO_URING},
+        because = "Unix sockets need epoll")
 class PhpFpmIT {
 
     private static final int UP = 1;
