@@ -3,9 +3,9 @@ package io.millrace.proxy.lab.applications;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.proxy.lab.PhpFpm;
+import io.millrace.proxy.lab.Shell;
 import io.millrace.proxy.net.loop.Transport;
 import io.millrace.proxy.testing.NotOn;
-import io.millrace.proxy.lab.Shell;
 import io.millrace.proxy.testing.OwnNetwork;
 import io.millrace.proxy.testing.TestNode;
 import java.nio.file.Path;
@@ -17,7 +17,9 @@ import org.junit.jupiter.api.io.TempDir;
 /** Debian's DokuWiki on php-fpm, laid out as its own archive is. */
 @Tag("applications")
 @ExtendWith(OwnNetwork.class)
-@NotOn(value = {Transport.NIO, Transport.IO_URING}, because = "Unix sockets need epoll")
+@NotOn(
+        value = {Transport.NIO, Transport.IO_URING},
+        because = "Unix sockets need epoll")
 class DokuWikiIT {
 
     private static final String INSTALL = """

@@ -36,7 +36,7 @@ final class ScriptShortcuts {
         if (decoded == null || !requested.startsWith("/")) {
             return null;
         }
-        if (decoded.contains(SourceFiles.SCRIPT_ENDING + "/")) {
+        if (decoded.contains(SourceFiles.SCRIPT_ENDING)) {
             return withPathInfo(requested, ofPrefix);
         }
         // An upload or an asset is requested as soon as it is written, when a listing may still lack it.

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class ScriptShortcutsTest {
 
     private static final List<String> SEGMENTS = List.of(("blog blog Blog %62log page page.html v1.2 index.php a.php"
-                    + " a%2Ephp dir.php caf%C3%A9 th%C3%A9 out in .git .. . a%2Fb %0a %zz ")
+                    + " index.phpa a%2Ephp dir.php caf%C3%A9 th%C3%A9 out in .git .. . a%2Fb %0a %zz ")
             .split(" ", -1));
 
     private final Map<String, LookupResult> prefixes = new HashMap<>();
@@ -62,7 +62,7 @@ final class ScriptShortcutsTest {
     @Test
     void pagesShareTheLookupsOfTheirPrefixes() throws IOException {
         ScriptLookup lookup = lookup("index.php");
-        assertThat(List.of("/a/b", "/v1.2/", "/th%C3%A9", "/b.php", "/blog/a.html", "/blog/a/b", "/a.php/b.jpg"))
+        assertThat(List.of("/a/b", "/v1.2/", "/th%C3%A9", "/blog/a.html", "/blog/a/b", "/a.php/b.jpg"))
                 .allSatisfy(path -> assertThat(shortcut(lookup, path)).isNotNull());
         assertThat(prefixes).containsOnlyKeys("/", "/blog/", "/a.php/");
     }
@@ -70,6 +70,7 @@ final class ScriptShortcutsTest {
     @Test
     void aFileThatMayBeNewNeedsItsOwnLookup() throws IOException {
         assertThat(shortcut(lookup("index.php"), "/blog/upload.jpg")).isNull();
+        assertThat(shortcut(lookup("index.php"), "/new.php")).isNull();
         assertThat(prefixes).isEmpty();
     }
 
