@@ -7,6 +7,7 @@ import io.millrace.proxy.cli.warmup.FirstRequests;
 import io.millrace.proxy.cli.warmup.WarmUp;
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.ConfigReader;
+import io.millrace.proxy.config.Protocol;
 import io.millrace.proxy.control.client.ConfigFile;
 import io.millrace.proxy.control.client.ExitCode;
 import io.millrace.proxy.control.client.FatalError;
@@ -15,6 +16,7 @@ import io.millrace.proxy.control.report.ReloadStatus;
 import io.millrace.proxy.control.store.StateDirectory;
 import io.millrace.proxy.net.loop.NanoClock;
 import io.millrace.proxy.net.loop.Workers;
+import io.millrace.proxy.net.socket.EphemeralPorts;
 import io.millrace.proxy.net.socket.SystemdNotifier;
 import io.millrace.proxy.net.transfer.Inheritance;
 import io.millrace.proxy.node.Node;
@@ -211,7 +213,7 @@ final class Foreground {
                         .anyMatch(listener ->
                                 listener.http2() != null && listener.http2().enabled());
         int exchanges = factor * EXCHANGES;
-        if (exchanges <= 0 || config.listeners().isEmpty()) {
+        if (exchanges <= 0 || config.listeners().isEmpty() || (!successor && bindsEphemeralRange(config))) {
             return;
         }
         long beganNanos = NanoClock.now();
@@ -224,6 +226,14 @@ final class Foreground {
         } catch (IOException failed) {
             LOG.info("not warmed up, the first requests take longer: {}", failed.getMessage());
         }
+    }
+
+    /** The sample connections would stay in TIME_WAIT for a minute, and their ports could not be bound. */
+    private static boolean bindsEphemeralRange(Config config) {
+        return config.listeners().stream()
+                .filter(listener -> listener.protocol() != Protocol.UDP)
+                .flatMap(listener -> listener.ranges().stream())
+                .anyMatch(range -> EphemeralPorts.unreserved().stream().anyMatch(range::contains));
     }
 
     /** Why no failure ends this before a stop: the workers would serve on, and no signal would reach them. */

@@ -7,9 +7,8 @@ import io.millrace.proxy.traffic.listener.BoundSocket;
 import io.millrace.proxy.traffic.listener.Listener;
 import java.net.InetSocketAddress;
 import java.util.Collection;
-import java.util.List;
 import java.util.Set;
-import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -20,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class DrainingSockets {
 
-    private final List<BoundSocket> sockets = new CopyOnWriteArrayList<>();
+    private final Collection<BoundSocket> sockets = new ConcurrentLinkedQueue<>();
     private final Function<InetSocketAddress, @Nullable BoundAddress> active;
 
     /** @param active finds the address that the active configuration has for a destination */

@@ -13,6 +13,7 @@ import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -37,6 +38,9 @@ final class ListenerUpgrade implements UpgradePart {
     private final FlowTransfer flows;
     private final NodeQuic quic;
 
+    /** In a successor, until the release: its sockets. */
+    private final Map<String, BoundSocket> byKey = new HashMap<>();
+
     /** The sockets that the successor takes. The others serve until the release. */
     private List<BoundSocket> moving = List.of();
 
@@ -55,6 +59,7 @@ final class ListenerUpgrade implements UpgradePart {
         this.activeStreams = activeStreams;
         this.flows = new FlowTransfer(workers, sockets, inheritance);
         this.quic = quic;
+        inheritance.onceReleased(byKey::clear);
     }
 
     @Override
@@ -69,6 +74,7 @@ final class ListenerUpgrade implements UpgradePart {
     @Override
     public void reply(TransferSink predecessor) throws IOException {
         List<BoundSocket> taken = sockets.get();
+        taken.forEach(socket -> byKey.putIfAbsent(socket.key(), socket));
         List<InetSocketAddress> addresses = activeStreams.get().stream()
                 .map(BoundSocket::bound)
                 .filter(address -> !UnixAddress.isUnix(address))
@@ -89,7 +95,7 @@ final class ListenerUpgrade implements UpgradePart {
     @Override
     public boolean receive(TransferMessage message) throws IOException {
         if (!message.kind().equals(TAKEN)) {
-            return flows.receive(message) || WaitingClientTransfer.receive(message, sockets);
+            return flows.receive(message, byKey) || WaitingClientTransfer.receive(message, byKey);
         }
         DataInputStream body = message.body();
         Set<String> taken = new HashSet<>();

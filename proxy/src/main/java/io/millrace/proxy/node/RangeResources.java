@@ -3,6 +3,7 @@ package io.millrace.proxy.node;
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.ListenerConfig;
 import io.millrace.proxy.config.Protocol;
+import io.millrace.proxy.config.WhenFull;
 import io.millrace.proxy.config.value.PortRange;
 import io.millrace.proxy.control.ConfigChangeException;
 import io.millrace.proxy.net.loop.Transport;
@@ -54,12 +55,14 @@ final class RangeResources {
         Map<InetAddress, Integer> udpSockets = new HashMap<>();
         int sum = 0;
         for (ListenerConfig listener : config.listeners()) {
+            // Each socket can hold one waiting client, which no connection limit counts.
+            int forTcp = listener.whenFull() == WhenFull.WAIT ? 2 : 1;
             for (int index = 0; index < listener.binds().size(); index++) {
                 InetSocketAddress bind = listener.binds().get(index);
                 if (PortRange.anyContains(listener.ranges(), bind.getPort()) && counted.test(listener, index)) {
                     int each = listener.protocol() == Protocol.UDP
                             ? udpSockets.computeIfAbsent(bind.getAddress(), Sockets::udpSockets)
-                            : 1;
+                            : forTcp;
                     sum += usesOneWorker(listener, bind.getPort()) ? each : each * workers;
                 }
             }
@@ -73,14 +76,18 @@ final class RangeResources {
      * @param isNew whether the bind with this index has no socket yet
      */
     void check(Config next, BiPredicate<ListenerConfig, Integer> isNew) throws ConfigChangeException {
-        int needed = descriptors(next, workers, isNew);
-        if (needed == 0) {
+        int all = descriptors(next, workers);
+        if (all == 0) {
             return;
         }
         int limit = Descriptors.limit();
+        int needed = all > limit - MIN_FREE_DESCRIPTORS ? all : descriptors(next, workers, isNew);
+        if (needed == 0) {
+            return;
+        }
         int free = Descriptors.free(limit);
         if (needed > free - MIN_FREE_DESCRIPTORS) {
-            throw new ConfigChangeException(("the new port ranges need %d file descriptors and traffic at least %d, but"
+            throw new ConfigChangeException(("the port ranges need %d file descriptors and traffic at least %d, but"
                             + " %d of %d are free (expected: fewer ports, or a higher ulimit -n or LimitNOFILE)")
                     .formatted(needed, MIN_FREE_DESCRIPTORS, free, limit));
         }

@@ -10,8 +10,9 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.function.BiPredicate;
-import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -51,15 +52,13 @@ final class WaitingClientTransfer {
         }
     }
 
-    static boolean receive(TransferMessage message, Supplier<List<BoundSocket>> sockets) {
-        return CLIENT.receive(message, client -> adopt(client, message, sockets.get()));
+    static boolean receive(TransferMessage message, Map<String, BoundSocket> byKey) {
+        return CLIENT.receive(message, client -> adopt(client, message, byKey));
     }
 
-    private static void adopt(Client client, TransferMessage message, List<BoundSocket> sockets) {
+    private static void adopt(Client client, TransferMessage message, Map<String, BoundSocket> byKey) {
         InetSocketAddress from = new InetSocketAddress(InetAddress.ofLiteral(client.host()), client.port());
-        sockets.stream()
-                .filter(socket -> socket.key().equals(client.socket()))
-                .findFirst()
+        Optional.ofNullable(byKey.get(client.socket()))
                 .ifPresent(socket -> socket.waiting()
                         .adopt(new DetachedSocket(
                                 message.takeDescriptors().getFirst(), from, new byte[0], new byte[0])));

@@ -141,6 +141,37 @@ class PortRangeIT {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {TABLE, "balance: round-robin"})
+    void aPortScanIsNoFailureButAStoppedServiceIs(String keys) throws Exception {
+        serveBoth(2021);
+        String text = text("tcp", "3000-3099, 127.0.0.9:2587", keys + ", " + CHECK + ", " + SERVERS);
+        try (AutoCloseable _ = this::close;
+                TestNode node = TestNode.start(text)) {
+            for (int port : List.of(3000, 3001, 3002, 2587)) {
+                assertThat(fetch(port)).isEqualTo(CLOSED);
+            }
+
+            Await.until("four outcomes", () -> node.meter("millrace.pool.outcomes") == 4);
+            assertThat(node.meter("millrace.pool.outcomes", "outcome", "refused"))
+                    .isEqualTo(3);
+            assertThat(node.meter("millrace.pool.outcomes", "outcome", "failed"))
+                    .isEqualTo(1);
+        }
+    }
+
+    @Test
+    void eachPortKeepsAFileDescriptorForItsWaitingClient() throws Exception {
+        String text = text("tcp", "3000-3999", SERVERS);
+        try (TestNode node = TestNode.start(text)) {
+            int connections = node.node().admission().limit();
+
+            node.reload(text.replace("protocol: tcp", "protocol: tcp, when-full: wait"));
+
+            assertThat(node.node().admission().limit()).isLessThan(connections - 300);
+        }
+    }
+
     @Test
     void localhostWithoutAPortFallsBackToIpv6() throws Exception {
         serve("::1", 3000);
@@ -170,6 +201,8 @@ class PortRangeIT {
             Await.until(
                     "20 refusals",
                     () -> node.node().admission().open() == 1 && node.meter("millrace.endpoint.connects.failed") == 20);
+            assertThat(node.meter("millrace.pool.outcomes", "outcome", "failed"))
+                    .isZero();
 
             assertThat(udp(3000).ask("b")).isEqualTo(own + "/3000:b");
             assertThat(udp(3099).ask("c")).isEqualTo(own + "/3099:c");

@@ -34,6 +34,11 @@ public enum PortRole {
         return check == null ? UNCHECKED : CHECKED_ELSEWHERE;
     }
 
+    /** Whether {@code port} is closed in normal operation, so that a refusal is no failure of the service either. */
+    public boolean mayBeClosed(int port, List<PortRange> ranges) {
+        return this != MAIN && PortRange.anyContains(ranges, port);
+    }
+
     /** Whether a failure to reach the port must not count against the server. */
     public boolean excuses(boolean refused) {
         return this == CHECKED_ELSEWHERE || (this == UNCHECKED && refused);

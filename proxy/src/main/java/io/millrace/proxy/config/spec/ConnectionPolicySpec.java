@@ -93,7 +93,7 @@ final class ConnectionPolicySpec {
         return pool.says(PoolSpec.EJECTION) || !closeOn(pool).contains(CloseOn.FAILBACK);
     }
 
-    private static Set<CloseOn> closeOn(Values pool) {
+    static Set<CloseOn> closeOn(Values pool) {
         Set<CloseOn> events = EnumSet.noneOf(CloseOn.class);
         pool.items(CLOSE_ON).forEach(event -> events.add(event.value()));
         if (pool.of(CLOSE_ON_DOWN)) {

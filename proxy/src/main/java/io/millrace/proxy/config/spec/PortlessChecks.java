@@ -1,5 +1,6 @@
 package io.millrace.proxy.config.spec;
 
+import io.millrace.proxy.config.ConnectionPolicy.CloseOn;
 import io.millrace.proxy.config.Protocol;
 import io.millrace.proxy.config.schema.Located;
 import io.millrace.proxy.config.schema.Reading;
@@ -117,7 +118,13 @@ final class PortlessChecks {
     private static void checkHealthCheck(Values pool, List<Values> portless, Reading reading) {
         Values check = pool.of(PoolSpec.HEALTH_CHECK);
         CheckType type = check == null ? null : check.of(ProbeSpec.TYPE);
-        if (!pool.says(PoolSpec.HEALTH_CHECK) && portless.size() > 1) {
+        if (!pool.says(PoolSpec.HEALTH_CHECK)
+                && ConnectionPolicySpec.closeOn(pool).contains(CloseOn.FAILBACK)) {
+            // Trial connects would go to the port that failed last, which may be closed for good.
+            reading.refuse(
+                    portless.getFirst().located(PoolSpec.ADDRESS).spot(),
+                    "close-on: failback needs a health-check to notice the return of an endpoint without a port");
+        } else if (!pool.says(PoolSpec.HEALTH_CHECK) && portless.size() > 1) {
             reading.warn(
                     portless.getFirst().located(PoolSpec.ADDRESS).spot(),
                     "a closed port of a range does not count against an endpoint without a port;"

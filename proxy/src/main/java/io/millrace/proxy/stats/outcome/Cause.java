@@ -26,6 +26,7 @@ public record Cause(Outcome outcome, String word) {
     public static final Cause LISTENER_FULL = new Cause(Outcome.SHED, "listener_full");
     public static final Cause NODE_FULL = new Cause(Outcome.SHED, "node_full");
     public static final Cause LOCAL_4XX = new Cause(Outcome.REFUSED, "local_4xx");
+    public static final Cause CLOSED_PORT = new Cause(Outcome.REFUSED, "closed_port");
     public static final Cause BANNED = new Cause(Outcome.REFUSED, "banned");
 
     /** Whether an operator has turned this client away, which says nothing about the configuration or a backend. */

@@ -116,6 +116,10 @@ public final class TcpDownstream extends ProtocolConnection
     private Endpoint target;
 
     private PortRole portRole = PortRole.MAIN;
+
+    /** Whether the last connect was refused on a port that is often closed. */
+    private boolean portClosed;
+
     private Relay relay;
     private AccessRecord record;
 
@@ -334,7 +338,7 @@ public final class TcpDownstream extends ProtocolConnection
 
         @Override
         protected void fail(Reason reason) {
-            if (reason == Reason.NO_ENDPOINT) {
+            if (reason == Reason.NO_ENDPOINT && !portClosed) {
                 pool.counters().unavailable().increment();
             }
             TcpDownstream.this.reset(reason == Reason.QUEUE_TIMEOUT ? By.BACKEND_TIME : By.BACKEND);
@@ -518,6 +522,9 @@ public final class TcpDownstream extends ProtocolConnection
     }
 
     private Cause cause(ConnectionFailure failureOrNull, Phase phase) {
+        if (portClosed && failureOrNull == ConnectionFailure.UNAVAILABLE) {
+            return Cause.CLOSED_PORT;
+        }
         if (failureOrNull != ConnectionFailure.CLIENT_GONE || phase == Phase.DATA) {
             return failureOrNull == null ? Cause.SERVED : failureOrNull.cause();
         }
@@ -587,6 +594,9 @@ public final class TcpDownstream extends ProtocolConnection
             reset(By.RESOURCES);
             return;
         }
+        portClosed = failure == ConnectFailure.REFUSED
+                && endpoint.lacksPort()
+                && portRole.mayBeClosed(client().listenerPort(), settings.ranges());
         if (concernsOnlyPort(failure)) {
             onPortClosed(endpoint);
             return;

@@ -14,6 +14,7 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -103,8 +104,10 @@ final class Acceptor extends Deadline implements AcceptListener, Door {
     }
 
     /** After {@link #pause}: keeps up to {@code limit} of the clients that wait now from the successor. */
-    void acceptBacklog(int limit) {
-        socket.acceptBacklog(limit);
+    void acceptBacklog(IntSupplier limit) {
+        if (socket.queued(BACKLOG) > 0) {
+            socket.acceptBacklog(limit.getAsInt());
+        }
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.millrace.proxy.traffic.listener;
 
+import io.millrace.proxy.net.loop.Worker;
 import io.millrace.proxy.net.loop.Workers;
 import io.millrace.proxy.net.socket.MovableUdpSocket;
 import io.millrace.proxy.net.transfer.Inheritance;
@@ -46,9 +47,6 @@ public final class FlowTransfer {
     /** In a successor: the descriptors that no flow has claimed yet, by the old process's number. */
     private final Map<Integer, Integer> unclaimed = new HashMap<>();
 
-    /** In a successor, until the release. */
-    private final Map<String, BoundSocket> byKey = new HashMap<>();
-
     public FlowTransfer(Workers workers, Supplier<List<BoundSocket>> sockets, Inheritance inheritance) {
         this.workers = workers;
         this.sockets = sockets;
@@ -68,10 +66,14 @@ public final class FlowTransfer {
                 .toList();
     }
 
-    /** One task for each worker, because a port range has thousands of doors. */
+    /** For one task on each worker, because a port range has thousands of doors. */
+    private static Map<Worker, List<DatagramDoor>> byWorker(List<DatagramDoor> doors) {
+        return doors.stream().collect(Collectors.groupingBy(DatagramDoor::worker));
+    }
+
     private static <T> Map<DatagramDoor, T> ask(List<DatagramDoor> doors, Function<PortFlows, T> question) {
         Map<DatagramDoor, T> results = new ConcurrentHashMap<>();
-        doors.stream().collect(Collectors.groupingBy(DatagramDoor::worker)).entrySet().stream()
+        byWorker(doors).entrySet().stream()
                 .map(own -> own.getKey()
                         .submit(() -> own.getValue().forEach(door -> results.put(door, question.apply(door.flows())))))
                 .toList()
@@ -127,18 +129,17 @@ public final class FlowTransfer {
 
     /** Lets the paused flows go on: in the old process after a failure, and in the successor when it serves. */
     public void resume() {
-        for (BoundSocket socket : sockets.get()) {
-            socket.datagramDoors()
-                    .forEach(door -> door.worker().execute(() -> door.flows().resume()));
-        }
+        byWorker(doors(sockets.get()))
+                .forEach((worker, own) ->
+                        worker.execute(() -> own.forEach(door -> door.flows().resume())));
     }
 
     /** As {@link UpgradePart#receive}. */
-    public boolean receive(TransferMessage message) throws IOException {
+    public boolean receive(TransferMessage message, Map<String, BoundSocket> byKey) throws IOException {
         if (message.kind().equals(SOCKETS)) {
             receiveSockets(message);
         } else if (message.kind().equals(FLOWS)) {
-            receiveFlows(message.body());
+            receiveFlows(message.body(), byKey);
         } else {
             return false;
         }
@@ -155,12 +156,9 @@ public final class FlowTransfer {
         }
     }
 
-    private void receiveFlows(DataInput body) throws IOException {
+    private void receiveFlows(DataInput body, Map<String, BoundSocket> byKey) throws IOException {
         String key = body.readUTF();
         int index = body.readInt();
-        if (byKey.isEmpty()) {
-            sockets.get().forEach(socket -> byKey.putIfAbsent(socket.key(), socket));
-        }
         DatagramDoor door = Stream.ofNullable(byKey.get(key))
                 .flatMap(socket -> socket.datagramDoors().stream().skip(index))
                 .findFirst()
@@ -183,7 +181,6 @@ public final class FlowTransfer {
     public void close() {
         unclaimed.values().forEach(TransferMessage::close);
         unclaimed.clear();
-        byKey.clear();
     }
 
     private static <T> List<List<T>> batches(List<T> all) {

@@ -35,8 +35,9 @@ public final class WaitingClients {
 
     /** Makes paused acceptors hold the clients of their backlogs too, with half of the free file descriptors at most. */
     public void acceptBacklog() {
-        int limit = Descriptors.free(Descriptors.limit()) / 2 / Math.max(1, doors.size());
-        onAcceptors(acceptor -> acceptor.acceptBacklog(limit));
+        // Lazy, because kernels before 6.2 list all file descriptors to count them, and a range has thousands of
+        // sockets.
+        onAcceptors(acceptor -> acceptor.acceptBacklog(() -> Descriptors.free(Descriptors.limit()) / 2 / doors.size()));
     }
 
     /** Serves the held clients now, even above the limit. */

@@ -85,6 +85,7 @@ class PortRangesTest {
             10.0.0.1:80-81              | tcp  | endpoints: [ 10.0.0.1 ]     | connect to itself
             80-81 | tcp | endpoints: [ a ], discovery: { file: /e.yaml }     | discovered endpoints have ports
             80-81 | tcp | endpoints: [ a ], health-check: { type: tcp }      | no port to check
+            80-81 | tcp | endpoints: [ a ], close-on: [ failback ], failover: { overprovisioning: off } | failback needs a health-check
             80    | udp | endpoints: [ a:1 ], proxy-protocol: v1             | version 1 is for TCP only
             80    | udp | endpoints: [ a:1 ], health-check: { type: udp, send: x, proxy-protocol: v1 } | version 1 is for TCP only
             10.0.0.9:80-81, forwarding: nat | tcp | endpoints: [ 10.0.0.1 ]  | balances each port by itself

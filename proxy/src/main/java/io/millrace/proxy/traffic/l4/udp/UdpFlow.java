@@ -65,6 +65,7 @@ public final class UdpFlow extends Flow implements UdpLinkHandler {
     private Object routing;
     private boolean answered;
     private boolean unreachable;
+    private boolean portClosed;
     private long id = ConnectionIds.NONE;
 
     /** With {@code requests}: how many more datagrams go here before the next pick. */
@@ -151,11 +152,12 @@ public final class UdpFlow extends Flow implements UdpLinkHandler {
     /** Counts and returns its outcome. A flow that is only moved or evicted loses nothing unless a response is due. */
     Cause count(FlowEnd reason, OutcomeCounts listener) {
         boolean responseDue = settings.responses() > 0 && answers() == 0;
+        Cause lost = unreachable || responseDue ? UNREACHABLE : Cause.SERVED;
         Cause cause = switch (reason) {
             case ANSWERED, STOPPED, DISCONNECTED -> Cause.SERVED;
             case IDLE -> responseDue ? NO_RESPONSE : Cause.SERVED;
             case EVICTED -> responseDue ? EVICTED : Cause.SERVED;
-            case ENDPOINT_LOST -> unreachable || responseDue ? UNREACHABLE : Cause.SERVED;
+            case ENDPOINT_LOST -> portClosed ? Cause.CLOSED_PORT : lost;
             case FAILED -> FAULT;
         };
         ClientOutcome.count(cause, listener, null, settings.pool(), endpoint);
@@ -399,8 +401,10 @@ public final class UdpFlow extends Flow implements UdpLinkHandler {
     void noteUnreachable(String phrase, long nowNanos) {
         unreachable = true;
         endpoint.connectFailures().increment();
-        if (PortRole.of(settings.pool(), endpoint, local.getPort(), settings.ranges())
-                .excuses(Sockets.isRefusal(phrase))) {
+        PortRole role = PortRole.of(settings.pool(), endpoint, local.getPort(), settings.ranges());
+        boolean refused = Sockets.isRefusal(phrase);
+        portClosed = refused && role.mayBeClosed(local.getPort(), settings.ranges());
+        if (role.excuses(refused)) {
             return;
         }
         if (betweenTurns) {
