@@ -188,12 +188,12 @@ class PortRangeIT {
     @ValueSource(strings = {TABLE, TABLE + ", via: line"})
     void datagramsOfOneClientReachOneServerEvenAfterAClosedPort(String keys) throws Exception {
         for (String host : List.of("127.0.0.1", "127.0.0.2")) {
-            for (int port : List.of(2021, 3000, 3099)) {
+            for (int port : List.of(2021, 3000, 3063)) {
                 open.put(host + ":" + port, UdpBackend.start(host + "/" + port, host, port));
             }
         }
         try (AutoCloseable _ = this::close;
-                TestNode node = TestNode.start(text("udp", "3000-3099", keys + ", " + SERVERS))) {
+                TestNode node = TestNode.start(text("udp", "3000-3063", keys + ", " + SERVERS))) {
             String own = udp(2021).ask("a").replace("/2021:a", "");
             for (int port = 3001; port <= 3020; port++) {
                 udp(port).send("a");
@@ -205,7 +205,7 @@ class PortRangeIT {
                     .isZero();
 
             assertThat(udp(3000).ask("b")).isEqualTo(own + "/3000:b");
-            assertThat(udp(3099).ask("c")).isEqualTo(own + "/3099:c");
+            assertThat(udp(3063).ask("c")).isEqualTo(own + "/3063:c");
         }
     }
 
