@@ -10,7 +10,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Stream;
+import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -64,14 +64,17 @@ final class PoolTranslator {
         boolean rulePort = backend.matching("(tcp|http)-check connect").stream()
                 .limit(1)
                 .anyMatch(rule -> rule.args().contains("port"));
-        return all.stream()
+        Predicate<String> listed =
+                option -> all.stream().anyMatch(line -> line.options().lists(option));
+        boolean checkHasPort =
+                rulePort || all.stream().allMatch(line -> line.options().lists("port"));
+        // An agent without a check gets a tcp check on the endpoint's own port.
+        boolean needsOwnPort =
+                (listed.test("check") || listed.test("track")) ? !checkHasPort : listed.test("agent-check");
+        return !needsOwnPort
+                && all.stream()
                         .allMatch(line ->
-                                line.followsPort() && line.address().port().matches("0?"))
-                && (rulePort
-                        || all.stream().allMatch(line -> line.options().lists("port"))
-                        || all.stream()
-                                .noneMatch(line -> Stream.of("check", "track", "agent-check")
-                                        .anyMatch(line.options()::lists)));
+                                line.followsPort() && line.address().port().matches("0?"));
     }
 
     /** Endpoints get a port if their listeners have only one. */
