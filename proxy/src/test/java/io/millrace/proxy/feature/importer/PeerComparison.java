@@ -212,7 +212,7 @@ public final class PeerComparison implements AutoCloseable {
         return seen;
     }
 
-    private List<Map<String, String>> observeAll(List<SampleRequest> requests) throws IOException {
+    public List<Map<String, String>> observeAll(List<SampleRequest> requests) throws IOException {
         List<Map<String, String>> all = new ArrayList<>();
         for (SampleRequest request : requests) {
             all.add(observe(request));
@@ -221,7 +221,7 @@ public final class PeerComparison implements AutoCloseable {
     }
 
     /** Once the backend or the status differs, the other aspects are not compared. */
-    private static List<Difference> differences(
+    public static List<Difference> differences(
             SampleRequest request, Map<String, String> expected, Map<String, String> actual) {
         Set<String> aspects = new TreeSet<>(expected.keySet());
         aspects.addAll(actual.keySet());

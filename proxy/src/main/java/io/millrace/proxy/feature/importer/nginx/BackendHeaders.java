@@ -42,7 +42,7 @@ final class BackendHeaders {
         Set<String> removed = new LinkedHashSet<>();
         Mapping set = new Mapping();
         Set<String> seen = new HashSet<>();
-        String host = target.host();
+        String host = target.isFastCgi() ? "" : target.host();
         draft.scope().all(target.module() + "_set_header").stream()
                 .filter(header -> header.arg(0).matches(OWN))
                 .forEach(Directive::readAll);

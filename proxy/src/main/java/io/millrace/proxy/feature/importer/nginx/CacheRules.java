@@ -36,15 +36,15 @@ final class CacheRules {
         this.variables = draft.context().variables();
     }
 
-    static boolean ignoresHeader(NginxScope scope, String names) {
-        return !scope.all("proxy_ignore_headers").stream()
+    static boolean ignoresHeader(RouteDraft draft, String names) {
+        return !draft.scope().all(draft.module().replace("grpc", "proxy") + "_ignore_headers").stream()
                 .flatMap(ignore -> ignore.readMatching("(?i)" + names).stream())
                 .toList()
                 .isEmpty();
     }
 
     void write() {
-        Directive cache = scope.enabled("proxy_cache");
+        Directive cache = scope.enabled(draft.module() + "_cache");
         if (cache == null) {
             return;
         }
@@ -58,14 +58,14 @@ final class CacheRules {
                 .map(each -> (Duration) Objects.requireNonNull(each.get("ttl")))
                 .max(Comparator.naturalOrder())
                 .orElse(Duration.ZERO);
-        boolean ignoresLifetime = ignoresHeader(scope, "Cache-Control|Expires");
+        boolean ignoresLifetime = ignoresHeader(draft, "Cache-Control|Expires");
         if (longest.isZero() && ignoresLifetime) {
             draft.differs(
                     cache, "nothing is cached, because Millrace cannot ignore the lifetime that a backend states");
             return;
         }
-        for (String name : List.of("proxy_cache_key", "proxy_no_cache", "proxy_cache_bypass")) {
-            for (Directive rule : scope.all(name)) {
+        for (String name : List.of("_cache_key", "_no_cache", "_cache_bypass")) {
+            for (Directive rule : scope.all(draft.module() + name)) {
                 if (!rule.readAll().stream().allMatch(argument -> addArgument(rule, argument))) {
                     draft.differs(
                             rule,
@@ -89,7 +89,7 @@ final class CacheRules {
 
     /** Null for Millrace's default, which covers only a pool that cannot be reached. */
     private @Nullable Duration staleIfError() {
-        List<String> causes = scope.all("proxy_cache_use_stale").stream()
+        List<String> causes = scope.all(draft.module() + "_cache_use_stale").stream()
                 .flatMap(use -> use.readAll().stream())
                 .filter(cause -> !cause.matches("off|updating"))
                 .toList();
@@ -101,7 +101,7 @@ final class CacheRules {
 
     private List<Mapping> ttls() {
         List<Mapping> ttls = new ArrayList<>();
-        for (Directive valid : scope.all("proxy_cache_valid")) {
+        for (Directive valid : scope.all(draft.module() + "_cache_valid")) {
             int last = Math.max(0, valid.args().size() - 1);
             Duration ttl = NginxValues.time(valid.arg(last));
             List<String> statuses =
@@ -125,7 +125,7 @@ final class CacheRules {
     /** Returns false if the argument cannot be translated. */
     private boolean addArgument(Directive rule, String argument) {
         List<String> references = NginxVariables.references(argument);
-        if (rule.name().equals("proxy_cache_key")) {
+        if (rule.name().endsWith("_cache_key")) {
             // The requests that add nothing to the key share one entry in nginx too.
             return references.stream()
                     .filter(each -> !each.matches(IN_KEY) && variables.constant(draft.flow(), each) == null)
@@ -148,7 +148,7 @@ final class CacheRules {
             Mapping match = new MatchedRequests(flow.requests().must(), List.of()).toMatch();
             boolean mayMiss = InexactTest.mayMissRequests(flow);
             // nginx stores and shares the responses that only proxy_cache_bypass names.
-            if (match == null || (mayMiss && !rule.name().equals("proxy_cache_bypass"))) {
+            if (match == null || (mayMiss && !rule.name().endsWith("_cache_bypass"))) {
                 return false;
             }
             if (mayMiss) {

@@ -49,7 +49,7 @@ final class ConnectionSettings {
                         context.out().differs(each, "a listener has one idle timeout, that of its default server"));
         if (servers.stream()
                 .flatMap(NginxScope::reachable)
-                .anyMatch(each -> each.name().equals("proxy_ignore_client_abort")
+                .anyMatch(each -> each.name().matches("(?:proxy|fastcgi)_ignore_client_abort")
                         && each.args().contains("on"))) {
             listener.child("timeouts").put("abort-on-close", "off");
         }

@@ -131,7 +131,7 @@ final class FileSearch {
         return paths.stream().allMatch(path -> path.constant() != null);
     }
 
-    private static List<String> index(NginxScope scope) {
+    static List<String> index(NginxScope scope) {
         List<Directive> index = scope.all("index");
         return index.isEmpty()
                 ? List.of("index.html")

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class IndexPages {
 
-    private static final TextPattern DIRECTORY = Objects.requireNonNull(TextPattern.regex("/$", false));
+    static final TextPattern DIRECTORY = Objects.requireNonNull(TextPattern.regex("/$", false));
     private static final TextPattern NO_EXTENSION = Objects.requireNonNull(TextPattern.regex("/[^./]*$", false));
 
     /** How many of a flow's requests get the page. */

@@ -38,7 +38,7 @@ final class KnownDirectives {
             server_tokens msie_(?:padding|refresh) gzip_(?:disable|http_version|proxied|vary|window|hash) (?:brotli|zstd)_(?:comp_level|min_length|window)
             ssl_(?:session_cache|session_ticket_key|dhparam|ecdh_curve|prefer_server_ciphers|certificate_cache)
             ssl_(?:stapling_verify|stapling_responder|dyn_rec_(?:enable|size_lo|size_hi|threshold|timeout)) preread_timeout
-            (?:fastcgi|uwsgi|scgi)_(?!pass$)\\w+ proxy_cache_path proxy_protocol_timeout proxy_half_close ntlm
+            (?:uwsgi|scgi)_(?!pass$)\\w+ proxy_cache_path proxy_protocol_timeout proxy_half_close ntlm
             recursive_error_pages chunked_transfer_encoding proxy_force_ranges
             autoindex_(?:exact_size|format|localtime) sub_filter_(?:last_modified|once|types) charset_(?:map|types) source_charset override_charset
             ssi_(?:last_modified|min_file_chunk|silent_errors|types|value_length)
@@ -60,7 +60,7 @@ final class KnownDirectives {
             (?:proxy|grpc)_(?:pass|set_header|hide_header|pass_header|connect_timeout|read_timeout|next_upstream(?:_tries)?)
             (?:proxy|grpc)_ssl_(?:verify|verify_depth|name|server_name|certificate|certificate_key|trusted_certificate)
             proxy_(?:http_version|redirect|cookie_(?:domain|path|flags)|intercept_errors|bind|method|set_body|pass_request_(?:body|headers)|no_cache)
-            proxy_cache_(?:key|bypass|valid|use_stale)
+            proxy_cache_(?:key|bypass|valid|use_stale) fastcgi_(?:param|index|split_path_info)
             proxy_cache proxy_ignore_headers proxy_(?:ssl|timeout|protocol|responses|requests)
             ssl_(?:certificate|certificate_key|password_file|protocols|session_tickets|reject_handshake|preread|alpn)
             ssl_(?:verify_client|verify_depth|client_certificate|trusted_certificate|crl)
@@ -73,6 +73,7 @@ final class KnownDirectives {
             ssl_conf_command (?:proxy|grpc)_ssl_(?:ciphers|protocols|conf_command) : Millrace uses the ciphers of its TLS profile
             limit_(?:req|conn)_status = 429 : a request above the limit gets 429
             proxy_cache_(?:methods|convert_head) : only GET and HEAD are served from the cache
+            fastcgi_keep_conn = off : each request has its own connection, so that no idle one holds a PHP worker
             proxy_cache_min_uses = 1 : a response is stored at its first use
             proxy_cache_(?:revalidate|background_update|max_range_offset|lock\\w*) : \
             Millrace's cache decides by itself when it revalidates, and which requests wait for one fetch
@@ -106,7 +107,7 @@ final class KnownDirectives {
             """);
 
     private static final List<Rule> REFUSED = rules("""
-            fastcgi_pass uwsgi_pass scgi_pass memcached_pass passenger_enabled = off : Millrace forwards only HTTP; keep this nginx as a backend. Let its server listen on 127.0.0.1:8081 only, with set_real_ip_from 127.0.0.1 and real_ip_header X-Forwarded-For. Then add the pool { name: nginx, endpoints: [ 127.0.0.1:8081 ] }, and replace the routes of that server with { pool: nginx }
+            uwsgi_pass scgi_pass memcached_pass passenger_enabled = off : Millrace forwards only HTTP and FastCGI; keep this nginx as a backend. Let its server listen on 127.0.0.1:8081 only, with set_real_ip_from 127.0.0.1 and real_ip_header X-Forwarded-For. Then add the pool { name: nginx, endpoints: [ 127.0.0.1:8081 ] }, and replace the routes of that server with { pool: nginx }
             \\w+_by_lua\\w* js_\\w+ perl\\w* echo\\w* : Millrace runs no scripts; keep nginx as a backend for this part
             sub_filter subs_filter ssi add_(?:before|after)_body xslt_\\w+ image_filter\\w* = off : Millrace does not change bodies; do that in the backend
             dav_\\w+ create_full_put_path empty_gif proxy_store\\w* = off : Millrace only reads files; keep nginx as a backend for this part
@@ -187,7 +188,7 @@ final class KnownDirectives {
 
     /** {@code parent} is the name of the block, with "stream-server" for a server of a stream. */
     static void classify(Directive directive, String parent, Translation out) {
-        String name = directive.name();
+        String name = listedName(directive);
         boolean isMisplaced = PLACES.entrySet().stream()
                 .anyMatch(place -> place.getKey().matcher(name).matches()
                         && !place.getValue().matcher(parent).matches()
@@ -241,7 +242,7 @@ final class KnownDirectives {
                 .flatMap(scope -> scope.names().stream()
                         .filter(name -> SERVES_CONTENT.matcher(name).matches())
                         .flatMap(name -> scope.own(name).stream()))
-                .filter(directive -> !directive.name().matches("(?:proxy|grpc)_pass")
+                .filter(directive -> !directive.name().matches("(?:proxy|grpc|fastcgi)_pass")
                         && !directive.arg(0).equals("off"))
                 .findFirst()
                 .orElse(null);
@@ -250,7 +251,7 @@ final class KnownDirectives {
     private static boolean apply(
             List<Rule> rules, Directive directive, Translation out, BiConsumer<Directive, String> outcome) {
         for (Rule rule : rules) {
-            if (rule.names().matcher(directive.name()).matches()) {
+            if (rule.names().matcher(listedName(directive)).matches()) {
                 if (!rule.harmlessValue().isEmpty() && directive.arg(0).equalsIgnoreCase(rule.harmlessValue())) {
                     out.covered(directive);
                 } else {
@@ -260,6 +261,11 @@ final class KnownDirectives {
             }
         }
         return false;
+    }
+
+    /** Most settings of FastCGI mean the same as those of the proxy module. */
+    private static String listedName(Directive directive) {
+        return directive.name().replaceFirst("^fastcgi_(?!param|index|split_path_info|keep_conn)", "proxy_");
     }
 
     private static Pattern names(String list) {

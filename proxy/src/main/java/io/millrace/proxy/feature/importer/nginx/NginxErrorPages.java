@@ -42,7 +42,7 @@ final class NginxErrorPages {
     static void write(RouteDraft draft) {
         Map<String, Object> pages = new TreeMap<>();
         boolean forwards = draft.end().kind() == Kind.PROXY;
-        boolean intercepts = forwards && draft.scope().isOn("proxy_intercept_errors");
+        boolean intercepts = forwards && draft.scope().isOn(draft.module() + "_intercept_errors");
         for (Directive page : draft.scope().all("error_page")) {
             List<String> statuses = page.readAll().stream()
                     .filter(arg -> arg.matches("[3-5][0-9][0-9]"))
@@ -76,8 +76,8 @@ final class NginxErrorPages {
             } else if (file == null && !page.equals(draft.flow().errorPage)) {
                 draft.differsInGeneral(
                         page,
-                        isFallback(page) || !target(page).startsWith("/")
-                                ? "followed only after a return or a missing file; other"
+                        isFallback(page) || !target(page).matches("/(?!.*\\.php).*")
+                                ? "followed only after a missing file, or with = after a return; other"
                                         + " errors keep their status and Millrace's page"
                                 : "left out, because the page is not a file of at most"
                                         + " 256 KiB on this machine; add it to error-pages");

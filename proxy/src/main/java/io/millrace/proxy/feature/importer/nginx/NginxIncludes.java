@@ -28,14 +28,22 @@ final class NginxIncludes {
             Pattern.compile("sites-\\w+|(?:conf|http|stream|vhosts?)\\.d|snippets|servers");
 
     /** Files that come with nginx, a distribution or certbot, and hold nothing that the output needs. */
-    private static final Pattern WITHOUT_EFFECT = Pattern.compile(
-            "mime\\.types|(?:fastcgi|uwsgi|scgi)_params|fastcgi(?:-php)?\\.conf|options-ssl-nginx\\.conf");
+    private static final Pattern WITHOUT_EFFECT =
+            Pattern.compile("mime\\.types|(?:uwsgi|scgi)_params|options-ssl-nginx\\.conf");
 
     /** Where distributions keep their {@code load_module} lines. */
     private static final String MODULES = "/(?:etc|usr/share)/nginx/modules(?:-enabled)?/\\*\\.conf";
 
     private static final String PROXY_PARAMS =
             "proxy_set_header Host $http_host; proxy_set_header X-Real-IP $remote_addr;";
+
+    /** What the files that come with nginx and Debian say beyond Millrace's defaults. */
+    private static final Map<String, String> FASTCGI_FILES = Map.of(
+            "fastcgi_params", "fastcgi_param SERVER_NAME $server_name; fastcgi_param SERVER_PORT $server_port;",
+            "fastcgi.conf", "fastcgi_param SCRIPT_FILENAME $document_root$fastcgi_script_name; include fastcgi_params;",
+            "fastcgi-php.conf",
+                    "fastcgi_split_path_info ^(.+?\\.php)(/.*)$; try_files $fastcgi_script_name =404;"
+                            + " fastcgi_param PATH_INFO $fastcgi_path_info; fastcgi_index index.php; include fastcgi.conf;");
 
     private final Translation out;
     private final SourceFile mainFile;
@@ -107,6 +115,11 @@ final class NginxIncludes {
         if (name.equals("proxy_params")) {
             out.differs(include, "not found, so it is taken to pass Host and X-Real-IP, as Debian's does");
             return List.of(new SourceFile(Path.of(name), PROXY_PARAMS));
+        }
+        String stock = FASTCGI_FILES.get(name);
+        if (stock != null) {
+            out.differs(include, "not found, so it is taken to be the file that comes with nginx or Debian");
+            return List.of(new SourceFile(Path.of(name), stock));
         }
         if (WITHOUT_EFFECT.matcher(name).matches() || include.arg(0).matches(MODULES)) {
             out.ignored(include);

@@ -68,6 +68,12 @@ record NginxUri(NginxText path, NginxText query, boolean keepsQuery) {
         if (prefix != null) {
             return Mapping.of("prefix", prefix);
         }
+        return toRegexRewrite();
+    }
+
+    /** The same without {@code prefix}, which a script's SCRIPT_NAME would not show. */
+    @Nullable
+    Mapping toRegexRewrite() {
         String replaced = path.replacedPrefix();
         String regex = regex();
         String to = replacement(path, "._~!&'()*+,;=:@/-");

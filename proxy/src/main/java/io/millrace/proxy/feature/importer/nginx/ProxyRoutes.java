@@ -49,15 +49,16 @@ final class ProxyRoutes {
         Directive pass = target.directive();
         for (String name :
                 List.of("proxy_method", "proxy_set_body", "proxy_pass_request_body", "proxy_pass_request_headers")) {
-            Directive change = scope.find(name);
+            Directive change = scope.find(target.isFastCgi() ? name.replace("proxy", "fastcgi") : name);
             if (change != null && !change.arg(0).matches("on|\\$request_(?:method|body)")) {
                 return draft.refuse(
                         change, "Millrace forwards the method, headers and body; remove headers by name instead");
             }
         }
         NginxUri sent = target.sent(draft.flow());
-        Mapping rewrite =
-                sent == null ? new Mapping() : sent.toRewrite(draft.flow().requests());
+        Mapping rewrite = sent == null || target.isFastCgi()
+                ? new Mapping()
+                : sent.toRewrite(draft.flow().requests());
         if (rewrite == null) {
             return draft.refuse(
                     pass,
@@ -84,7 +85,7 @@ final class ProxyRoutes {
         route.put("rewrite", rewrite.isEmpty() ? null : rewrite);
         timeouts(pool);
         retries();
-        if (target.module().equals("proxy")) {
+        if (!target.module().equals("grpc")) {
             new CacheRules(draft).write();
             buffering();
         }
@@ -106,19 +107,21 @@ final class ProxyRoutes {
     }
 
     private boolean buffersRequests() {
-        return target.module().equals("proxy")
-                && !scope.value("proxy_request_buffering", "on").equalsIgnoreCase("off");
+        return !target.module().equals("grpc")
+                && !scope.value(target.module() + "_request_buffering", "on").equalsIgnoreCase("off");
     }
 
     /** nginx stores a request's body of any size, and a response in its memory buffers even without a file. */
     private void buffering() {
         long request = Math.min(Math.max(draft.flow().maxBody, BUFFERED_BY_DEFAULT), MAX_BUFFERED);
-        long file = draft.context().values().bytes(scope.find("proxy_max_temp_file_size"), BUFFERED_BY_DEFAULT);
+        Directive limit = scope.find(target.module() + "_max_temp_file_size");
+        long file = draft.context().values().bytes(limit, BUFFERED_BY_DEFAULT);
         long response = Math.min(Math.max(file, BUFFERED_IN_MEMORY), MAX_BUFFERED);
-        boolean buffersResponses = !scope.value("proxy_buffering", "on").equalsIgnoreCase("off");
+        boolean buffersResponses =
+                !scope.value(target.module() + "_buffering", "on").equalsIgnoreCase("off");
         Mapping buffering = Mapping.of("request", buffersRequests() ? bufferSize(request) : "off")
                 .put("response", buffersResponses ? bufferSize(response) : "off");
-        if (buffersRequests() || buffersResponses) {
+        if (buffersRequests() || buffersResponses || target.isFastCgi()) {
             route.put("buffering", buffering.isEmpty() ? "on" : buffering);
         }
     }
@@ -154,7 +157,7 @@ final class ProxyRoutes {
 
     /** The internal locations with files, which a backend names in X-Accel-Redirect. */
     private void internalRedirects() {
-        if (CacheRules.ignoresHeader(scope, "X-Accel-Redirect")) {
+        if (CacheRules.ignoresHeader(draft, "X-Accel-Redirect")) {
             return;
         }
         List<Mapping> targets = new ArrayList<>();

@@ -11,9 +11,9 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The URL of a {@code proxy_pass} or {@code grpc_pass}.
+ * The URL of a {@code proxy_pass}, {@code grpc_pass} or {@code fastcgi_pass}.
  *
- * @param module "proxy" or "grpc", which the names of its settings start with
+ * @param module "proxy", "grpc" or "fastcgi", which the names of its settings start with
  * @param authority an upstream's name, a host with or without port, or unix:/path
  * @param uri what follows the authority; may be empty
  */
@@ -26,7 +26,8 @@ record ProxyTarget(Directive directive, String module, boolean secure, String au
     /** The directive that forwards a block's requests. Only {@code if} and {@code limit_except} inherit it. */
     static @Nullable Directive directive(NginxScope scope) {
         return Stream.of(scope, ServerLocations.location(scope))
-                .flatMap(block -> Stream.concat(block.own("proxy_pass").stream(), block.own("grpc_pass").stream()))
+                .flatMap(block ->
+                        Stream.of("proxy_pass", "grpc_pass", "fastcgi_pass").flatMap(name -> block.own(name).stream()))
                 .findFirst()
                 .orElse(null);
     }
@@ -50,6 +51,10 @@ record ProxyTarget(Directive directive, String module, boolean secure, String au
         }
         String authority = Objects.requireNonNullElse(form.group(2), form.group(3));
         return new ProxyTarget(pass, module(pass), "s".equalsIgnoreCase(form.group(1)), authority, uri);
+    }
+
+    boolean isFastCgi() {
+        return module.equals("fastcgi");
     }
 
     /** The value of {@code $proxy_host}. */

@@ -126,6 +126,11 @@ final class RequestFlow {
     @Nullable
     Directive errorPage;
 
+    ScriptSearch.@Nullable Call script;
+
+    /** Whether a script is the index of the flow's directories, and runs for no other missing file. */
+    boolean leavesIndexToScript;
+
     InexactTest.@Nullable Result results;
     IndexPages.@Nullable Page page;
 
@@ -266,6 +271,8 @@ final class RequestFlow {
         first.facts = facts;
         first.results = results;
         first.page = page;
+        first.script = script;
+        first.leavesIndexToScript = leavesIndexToScript;
         learned.forEach(fact -> first.facts = new Fact(fact.check(), fact.holds(), first.facts));
 
         place = new Place();

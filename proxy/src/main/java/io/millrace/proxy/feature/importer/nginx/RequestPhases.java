@@ -163,7 +163,7 @@ final class RequestPhases {
     private void endScript(FlowEnding end) {
         if (end.kind() != Kind.RETURN
                 || end.directive().args().size() > 1
-                || !followErrorPage(end.flow(), end.status())) {
+                || !followErrorPage(end.flow(), end.status(), false)) {
             ends.add(end);
         }
     }
@@ -195,6 +195,8 @@ final class RequestPhases {
                     foreign.name().matches("stub_status|vhost_traffic_status_display")
                             ? new FlowEnding(flow, Kind.ERROR, foreign, 404)
                             : FlowEnding.refused(flow, foreign));
+        } else if (pass != null && pass.name().equals("fastcgi_pass")) {
+            new ScriptSearch(context, flow.scope, pass, ends).follow(flow);
         } else if (!tryFiles.isEmpty()) {
             tryFiles(flow, tryFiles.get(0), pass != null);
         } else if (pass != null) {
@@ -256,16 +258,42 @@ final class RequestPhases {
     }
 
     private void endFiles(RequestFlow flow, Directive directive, int status, boolean isFound) {
-        if (isFound || !followErrorPage(flow, status)) {
-            ends.add(new FlowEnding(flow, Kind.FILES, directive, status));
+        boolean lacksFile = !isFound && flow.files.size() == 1 && flow.path().equals(NginxText.PATH);
+        if (isFound || !followErrorPage(flow, status, lacksFile && status == 404)) {
+            List<RequestFlow> rest = lacksFile ? runIndex(flow, directive) : List.of(flow);
+            rest.forEach(each -> ends.add(new FlowEnding(each, Kind.FILES, directive, status)));
         }
     }
 
+    /** Splits off the directories if their index is a script, and returns the rest. */
+    private List<RequestFlow> runIndex(RequestFlow flow, Directive cause) {
+        for (String name : flow.files.getFirst().index()) {
+            List<FlowEnding> scripts = FastCgiRoutes.indexScripts(context, flow, name);
+            if (!scripts.isEmpty()) {
+                flow.leavesIndexToScript = true;
+                Split split =
+                        TextTests.split(flow, flow.path(), List.of(IndexPages.DIRECTORY), List.of(ScriptSearch.SCRIPT));
+                NginxText script = scripts.getFirst().flow().path().plus(NginxUri.QUERY);
+                split.yes().forEach(each -> redirect(each, cause, script));
+                return split.no();
+            }
+        }
+        return List.of(flow);
+    }
+
     /** Continues at an error page that replaces the status, and so is a fallback rather than a page. */
-    private boolean followErrorPage(RequestFlow flow, int status) {
+    private boolean followErrorPage(RequestFlow flow, int status, boolean mayBeScript) {
         Directive page = NginxErrorPages.find(flow.scope, status);
-        if (page == null || !NginxErrorPages.isFallback(page) || flow.errorPage != null) {
+        if (page == null || flow.errorPage != null) {
             return false;
+        }
+        if (!NginxErrorPages.isFallback(page)) {
+            String path = NginxErrorPages.target(page).replaceFirst("(?s)[?$].*", "");
+            List<FlowEnding> pages = mayBeScript && path.matches("/.*php") ? probe(context, flow, path) : List.of();
+            if (pages.stream().allMatch(end -> end.flow().script == null)) {
+                return false;
+            }
+            flow.differs(page, "for a missing file, the script gets the request's own method, and sets the status");
         }
         flow.errorPage = page;
         for (Valued target : context.variables().resolve(flow, NginxErrorPages.target(page))) {

@@ -96,7 +96,7 @@ final class ResponseEdits {
     }
 
     private void headers(String mediaType) {
-        String module = draft.end().directive().name().equals("grpc_pass") ? "grpc" : "proxy";
+        String module = draft.module();
         List<String> passed = scope.all(module + "_pass_header").stream()
                 .map(pass -> pass.arg(0).toLowerCase(Locale.ROOT))
                 .toList();

@@ -98,6 +98,10 @@ final class RewriteScript {
     }
 
     private List<RequestFlow> condition(RequestFlow flow, Directive condition) {
+        if (ScriptSearch.testedBy(condition) != null
+                && !block.own("fastcgi_pass").isEmpty()) {
+            return List.of(flow);
+        }
         if (onlySetsVariables(condition)) {
             setIf(flow, condition);
             return List.of(flow);

@@ -17,6 +17,11 @@ record RouteDraft(NginxContext context, FlowEnding end, RequestFlow flow, Map<St
         return flow.scope;
     }
 
+    /** What the names of the settings for its backend start with. */
+    String module() {
+        return end.kind() == FlowEnding.Kind.PROXY ? ProxyTarget.module(end.directive()) : "proxy";
+    }
+
     /** The value of an argument that {@link RouteWriter} has resolved. */
     NginxText text(String argument) {
         return Objects.requireNonNull(texts.get(argument));

@@ -133,6 +133,7 @@ final class RouteGuards {
         NginxUri sent = end == null || target == null ? null : target.sent(end.flow());
         if (end == null
                 || target == null
+                || target.isFastCgi()
                 || pool == null
                 || sent == null
                 || sent.path().constant() == null) {

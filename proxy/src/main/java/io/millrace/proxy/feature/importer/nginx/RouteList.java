@@ -76,6 +76,7 @@ final class RouteList {
         boolean usesPath = !deniedInPaths.isEmpty()
                 || entries.stream()
                         .anyMatch(entry -> entry.route().has("static")
+                                || entry.route().has("fastcgi")
                                 || (entry.route().get("cache") instanceof Mapping cache && cache.has("bypass"))
                                 || (entry.route().get("redirect") instanceof Mapping redirect && redirect.has("regex"))
                                 || (entry.route().get("rewrite") instanceof Mapping rewrite

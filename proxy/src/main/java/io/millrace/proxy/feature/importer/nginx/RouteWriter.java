@@ -28,6 +28,9 @@ final class RouteWriter {
         if (end.kind() == Kind.PROXY) {
             arguments.add(end.directive().arg(0));
             arguments.addAll(BackendHeaders.arguments(end));
+            if (end.flow().script != null) {
+                FastCgiParameters.of(end.flow().scope).values().forEach(each -> arguments.add(each.arg(1)));
+            }
         } else if (end.kind() == Kind.RETURN || end.kind() == Kind.REDIRECT) {
             arguments.add(ReturnRoutes.argument(end));
         }
@@ -61,6 +64,9 @@ final class RouteWriter {
         FlowEnding end = draft.end();
         if (end.kind() == Kind.ERROR && end.status() == RouteDraft.REFUSED_STATUS) {
             return false;
+        }
+        if (draft.flow().script != null) {
+            return FastCgiRoutes.write(draft, draft.flow().script);
         }
         if (!draft.flow().files.isEmpty()) {
             return StaticRoutes.write(draft);

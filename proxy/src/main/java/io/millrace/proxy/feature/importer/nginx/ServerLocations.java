@@ -94,6 +94,7 @@ final class ServerLocations {
                 .flatMap(scope -> Stream.of("auth_request", "error_page", "rewrite", "try_files", "mirror")
                         .flatMap(name -> scope.accumulated(name).stream()))
                 .flatMap(directive -> directive.args().stream())
+                .flatMap(arg -> Stream.of(arg, arg.replaceFirst("(?<=\\.php)[?$].*", "")))
                 .anyMatch(arg -> regex == null ? arg.startsWith(name(location)) : regex.accepts(arg));
     }
 

@@ -212,17 +212,14 @@ final class StaticRoutes {
 
     /** nginx finds the location of an index file anew, so one that a script or a guard would take must not be served. */
     private void index() {
-        if (first.names().get(0).constant() != null
-                || !suffixes.contains("/")
-                || flow.requests().patterns(RequestCheck.Subject.PATH).stream()
-                        .anyMatch(path -> path.rejectsAll("", "/"))) {
+        if (first.names().get(0).constant() != null || !suffixes.contains("/") || !hasDirectories(flow)) {
             return;
         }
         List<String> index = new ArrayList<>();
         for (String name : first.index()) {
-            if (name.matches(FILE_NAME) && index.size() < MAX_ITEMS && isPlainFile(name)) {
+            if (index.size() < MAX_ITEMS && isPlainFile(draft, name)) {
                 index.add(name);
-            } else {
+            } else if (!flow.leavesIndexToScript || !name.endsWith(".php")) {
                 draft.differs(
                         Objects.requireNonNullElse(first.scope().find("index"), first.directive()),
                         "an index file that another location handles or guards is not served");
@@ -231,14 +228,20 @@ final class StaticRoutes {
         files.put("index", index.equals(List.of("index.html")) ? null : index);
     }
 
-    private boolean isPlainFile(String name) {
+    static boolean hasDirectories(RequestFlow flow) {
+        return flow.requests().patterns(RequestCheck.Subject.PATH).stream().noneMatch(path -> path.rejectsAll("", "/"));
+    }
+
+    /** What nginx does with this index in samples of the flow's directories. {@code below} follows its first. */
+    static List<FlowEnding> indexEnds(NginxContext context, RequestFlow flow, String name, String... below) {
         List<TextPattern> own = flow.requests().patterns(RequestCheck.Subject.PATH);
         String start = own.stream()
                 .map(TextPattern::head)
                 .max(Comparator.naturalOrder())
                 .orElse("")
                 .replaceFirst("/?$", "/");
-        Set<String> directories = new LinkedHashSet<>(List.of(start));
+        Set<String> directories = new LinkedHashSet<>();
+        Stream.of(below).forEach(each -> directories.add(start + each));
         own.forEach(pattern -> directories.add(pattern.sampleDirectory()));
         for (ServerLocations.Choice choice : flow.server.locations().choices()) {
             for (TextPattern pattern : choice.must()) {
@@ -250,15 +253,23 @@ final class StaticRoutes {
         }
         directories.removeIf(directory ->
                 !directory.startsWith(start) || own.stream().anyMatch(pattern -> !pattern.accepts(directory)));
-        if (directories.isEmpty()) {
+        return directories.stream()
+                .flatMap(directory -> RequestPhases.probe(context, flow, directory + name).stream())
+                .toList();
+    }
+
+    static boolean isPlainFile(RouteDraft draft, String name) {
+        return name.matches(FILE_NAME) && new StaticRoutes(draft).isPlainFile(name);
+    }
+
+    private boolean isPlainFile(String name) {
+        List<FlowEnding> all = indexEnds(draft.context(), flow, name, "");
+        if (all.isEmpty()) {
             // No sample of this route's paths is known, so only the name can tell.
             return !name.matches(".*\\.(?:php\\d?|cgi|pl|py)");
         }
-        List<FlowEnding> ends = directories.stream()
-                .map(directory -> directory + name)
-                .flatMap(path -> RequestPhases.probe(draft.context(), flow, path).stream())
-                .filter(end -> !isIn(end.flow(), first.scope()))
-                .toList();
+        List<FlowEnding> ends =
+                all.stream().filter(end -> !isIn(end.flow(), first.scope())).toList();
         ends.stream().filter(end -> end.kind() == Kind.FILES).forEach(end -> noteHeaders(end.flow().scope));
         return ends.stream().allMatch(end -> end.kind() == Kind.FILES && RouteGuards.addsNothing(end.flow(), flow));
     }

@@ -67,6 +67,8 @@ final class TextTests {
     /** Stands for $request_uri in a test that needs none of its groups. No source can spell this name. */
     private static final String RAW_TARGET = "raw target";
 
+    private static final String ENDS_AT_SEGMENT = "[^$]*\\((?:\\?:)?(?:/\\|\\$|\\$\\|/)\\)";
+
     private TextTests() {}
 
     /** The text that an {@code if} or a {@code map} tests. A route can take groups only from the decoded path. */
@@ -212,6 +214,14 @@ final class TextTests {
             return onVariable(text.variable(), pattern);
         }
         if (pattern.acceptsAllFrom(text.start()) || pattern.suffixes().stream().anyMatch(text.end()::endsWith)) {
+            return Translated.of(true);
+        }
+        // The client's path starts with a slash, so a match that ends with a segment of the text before it holds.
+        boolean endsAtSegment = pattern.kind() == Kind.REGEX && pattern.value().matches(ENDS_AT_SEGMENT);
+        if (endsAtSegment
+                && text.start().endsWith(".php")
+                && "".equals(text.replacedPrefix())
+                && pattern.accepts(text.start())) {
             return Translated.of(true);
         }
         if (pattern.kind() != Kind.NAMES && pattern.rejectsAll(text.start(), text.end())) {

@@ -56,6 +56,9 @@ final class Upstreams {
     /** Null if the address is refused. */
     @Nullable
     Mapping forRequests(ProxyTarget target, NginxScope scope) {
+        if (target.isFastCgi()) {
+            return pool(target.directive(), target.authority(), 80, new Mapping(), scope);
+        }
         boolean isHttp2 = target.module().equals("grpc")
                 || scope.value("proxy_http_version", "").equals("2");
         Mapping settings = Mapping.of("tls", target.secure() ? tls(scope, target.module(), target.host()) : null)
@@ -92,7 +95,8 @@ final class Upstreams {
 
     private @Nullable Mapping pool(
             Directive pass, String authority, int defaultPort, Mapping settings, NginxScope scope) {
-        Directive bind = scope.enabled("proxy_bind");
+        boolean isFastCgi = pass.name().equals("fastcgi_pass");
+        Directive bind = scope.enabled(isFastCgi ? "fastcgi_bind" : "proxy_bind");
         if (bind != null && bind.readAll().equals(List.of("$remote_addr", "transparent"))) {
             settings.put("transparent", true);
         } else if (bind != null) {
@@ -104,7 +108,7 @@ final class Upstreams {
         if (upstream != null) {
             limitReuse(upstream, settings);
         }
-        List<Object> key = List.of(upstream == null ? authority : upstream, settings);
+        List<Object> key = List.of(upstream == null ? authority : upstream, settings, isFastCgi);
         Mapping pool = pools.get(key);
         if (pool == null) {
             Mapping members =

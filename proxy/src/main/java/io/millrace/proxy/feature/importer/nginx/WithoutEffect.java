@@ -27,13 +27,13 @@ final class WithoutEffect {
     private static final NoEffectTable TABLE = new NoEffectTable("""
             # These are not inherited. RequestPhases runs each one that a request reaches.
             server, location, listen, server_name, if, set, rewrite, return, break, try_files, \
-              (proxy|grpc)_pass, limit_except, internal : never
+              (proxy|grpc|fastcgi)_pass, limit_except, internal : never
             # These act only through the directives that use them.
             upstream, map, geo, split_clients, entry, limit_(req|conn)_zone, valid_referers, auth_request_set, \
-              ssl_preread : never
+              ssl_preread, fastcgi_(index|split_path_info) : never
             # Defaults, and what is in the manual under "What always differs".
             underscores_in_headers off, ignore_invalid_headers on, \\w+_static off, access_log, \
-              proxy_next_upstream on, proxy_ignore_client_abort : never
+              proxy_next_upstream on, \\w+_ignore_client_abort : never
             client_header_timeout, ssl_handshake_timeout : DEFAULT_SERVER
             ssl_(?!preread).* : TLS
             ssl_(verify_depth|(client|trusted)_certificate|crl) : ssl_verify_client
@@ -55,10 +55,11 @@ final class WithoutEffect {
             zstd_types : zstd
             proxy_.* : PROXY
             grpc_.* : GRPC
+            fastcgi_.* : FASTCGI
             (proxy|grpc)_ssl_.* : BACKEND_TLS
             proxy_ssl_(verify_depth|trusted_certificate) : proxy_ssl_verify
             grpc_ssl_(verify_depth|trusted_certificate) : grpc_ssl_verify
-            proxy_(cache_.*|no_cache), proxy_ignore_headers (?!.*Buffering).+ : CACHE
+            (proxy|fastcgi)_(cache_.*|no_cache), \\w+_ignore_headers (?!.*Buffering).+ : CACHE
             proxy_(responses|requests) : UDP
             """);
 

@@ -75,7 +75,9 @@ final class ScriptLookup {
         if (script != null) {
             return new LookupResult(script);
         }
-        Entry entry = root == null || path == null ? null : root.find(path.relative(), path.name());
+        // A path that names a script is no file, even if a directory has that name.
+        boolean namesScript = OwnPath.scriptEnd(requested) >= 0;
+        Entry entry = root == null || path == null || namesScript ? null : root.find(path.relative(), path.name());
         boolean directory = root == null
                 ? index.front() == null && path != null && path.trailingSlash()
                 : entry != null && entry.attributes().isDirectory();
@@ -84,6 +86,9 @@ final class ScriptLookup {
             return redirects ? new LookupResult(Outcome.DIRECTORY) : new LookupResult(script);
         }
         LookupResult file = entry == null ? new LookupResult(Outcome.MISSING) : files.get();
+        if (directory && config.refusesDirectories() && file.outcome() == Outcome.MISSING) {
+            return new LookupResult(redirects ? Outcome.DIRECTORY : Outcome.FORBIDDEN);
+        }
         script = file.outcome() == Outcome.MISSING ? frontController(requested) : null;
         return script == null ? file : new LookupResult(script);
     }

@@ -174,7 +174,7 @@ class NginxImportTest {
         ImportResult result = Imports.of(directory, "nginx.conf", """
                 server {
                     root @DIR@; index index.php index.htm;
-                    location ~ \\.php$ { include fastcgi_params; fastcgi_pass unix:/run/php.sock; }
+                    location ~ \\.php$ { include uwsgi_params; uwsgi_pass unix:/run/php.sock; }
                 }
                 """);
 
