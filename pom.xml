@@ -51,7 +51,7 @@
     <re2j.version>1.9</re2j.version>
     <bcrypt.version>0.10.2</bcrypt.version>
     <commons-codec.version>1.23.0</commons-codec.version>
-    <nimbus-jose-jwt.version>10.11.2</nimbus-jose-jwt.version>
+    <nimbus-jose-jwt.version>11.0</nimbus-jose-jwt.version>
     <acme4j.version>5.1.0</acme4j.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <spotbugs-annotations.version>4.10.5</spotbugs-annotations.version>

@@ -97,7 +97,7 @@ final class KeyParser {
             if (key != null) {
                 keys.add(key);
             }
-        } catch (JOSEException | GeneralSecurityException unusable) {
+        } catch (JOSEException unusable) {
             // The other keys still count.
         }
     }

@@ -6,6 +6,7 @@ import com.nimbusds.jose.JWSHeader;
 import com.nimbusds.jose.JWSObject;
 import com.nimbusds.jose.JWSVerifier;
 import com.nimbusds.jose.crypto.ECDSAVerifier;
+import com.nimbusds.jose.crypto.EdDSAVerifier;
 import com.nimbusds.jose.crypto.MACVerifier;
 import com.nimbusds.jose.crypto.RSASSAVerifier;
 import com.nimbusds.jose.jwk.Curve;
@@ -16,13 +17,6 @@ import com.nimbusds.jose.jwk.KeyUse;
 import com.nimbusds.jose.jwk.OctetKeyPair;
 import com.nimbusds.jose.jwk.OctetSequenceKey;
 import com.nimbusds.jose.jwk.RSAKey;
-import java.nio.ByteBuffer;
-import java.security.GeneralSecurityException;
-import java.security.KeyFactory;
-import java.security.PublicKey;
-import java.security.Signature;
-import java.security.spec.InvalidKeySpecException;
-import java.security.spec.X509EncodedKeySpec;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -32,21 +26,13 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class SigningKey {
     private static final int MIN_RSA_BITS = 2048;
-    private static final int ED25519_BYTES = 32;
-
-    /** What precedes an Ed25519 key in a SubjectPublicKeyInfo (RFC 8410). */
-    private static final byte[] ED25519_PREFIX = {0x30, 0x2a, 0x30, 5, 6, 3, 0x2b, 0x65, 0x70, 3, 0x21, 0};
-
-    private interface Verifier {
-        boolean verify(JWSObject token) throws JOSEException, GeneralSecurityException;
-    }
 
     private final @Nullable String id;
     private final List<String> algorithms;
-    private final Verifier verifier;
+    private final JWSVerifier verifier;
     private final String fingerprint;
 
-    private SigningKey(JWK jwk, Stream<String> fitting, Verifier verifier) throws JOSEException {
+    private SigningKey(JWK jwk, Stream<String> fitting, JWSVerifier verifier) throws JOSEException {
         this.id = jwk.getKeyID();
         this.algorithms = fitting.filter(name -> jwk.getAlgorithm() == null
                         || jwk.getAlgorithm().getName().equals(name))
@@ -57,14 +43,14 @@ final class SigningKey {
     }
 
     /** Null for a key that is too short, of an unsupported type, or not meant for signatures. */
-    static @Nullable SigningKey of(JWK jwk) throws JOSEException, GeneralSecurityException {
+    static @Nullable SigningKey of(JWK jwk) throws JOSEException {
         boolean signs = (jwk.getKeyUse() == null || jwk.getKeyUse().equals(KeyUse.SIGNATURE))
                 && (jwk.getKeyOperations() == null || jwk.getKeyOperations().contains(KeyOperation.VERIFY));
         SigningKey key = signs ? byType(jwk) : null;
         return key == null || key.algorithms.isEmpty() ? null : key;
     }
 
-    private static @Nullable SigningKey byType(JWK jwk) throws JOSEException, GeneralSecurityException {
+    private static @Nullable SigningKey byType(JWK jwk) throws JOSEException {
         if (jwk instanceof RSAKey rsa && rsa.toRSAPublicKey().getModulus().bitLength() >= MIN_RSA_BITS) {
             return with(jwk, new RSASSAVerifier(rsa.toRSAPublicKey()));
         }
@@ -76,40 +62,16 @@ final class SigningKey {
             Stream<String> fitting = Stream.of(256, 384, 512)
                     .filter(bits -> bits <= secret.size())
                     .map(bits -> "HS" + bits);
-            return new SigningKey(jwk, fitting, adapt(new MACVerifier(secret)));
+            return new SigningKey(jwk, fitting, new MACVerifier(secret));
         }
         if (jwk instanceof OctetKeyPair pair && pair.getCurve().equals(Curve.Ed25519)) {
-            return new SigningKey(jwk, Stream.of("EdDSA", "Ed25519"), ed25519(pair.getDecodedX()));
+            return new SigningKey(jwk, Stream.of("EdDSA", "Ed25519"), new EdDSAVerifier(pair.toPublicJWK()));
         }
         return null;
     }
 
     private static SigningKey with(JWK jwk, JWSVerifier verifier) throws JOSEException {
-        return new SigningKey(
-                jwk, verifier.supportedJWSAlgorithms().stream().map(JWSAlgorithm::getName), adapt(verifier));
-    }
-
-    private static Verifier adapt(JWSVerifier verifier) {
-        return token -> verifier.verify(token.getHeader(), token.getSigningInput(), token.getSignature());
-    }
-
-    /** With the JDK, because Nimbus needs another library for it. */
-    private static Verifier ed25519(byte[] point) throws GeneralSecurityException {
-        if (point.length != ED25519_BYTES) {
-            throw new InvalidKeySpecException("wrong length");
-        }
-        byte[] encoded = ByteBuffer.allocate(ED25519_PREFIX.length + point.length)
-                .put(ED25519_PREFIX)
-                .put(point)
-                .array();
-        PublicKey key = KeyFactory.getInstance("Ed25519").generatePublic(new X509EncodedKeySpec(encoded));
-        return token -> {
-            byte[] signed = token.getSignature().decode();
-            Signature signature = Signature.getInstance("Ed25519");
-            signature.initVerify(key);
-            signature.update(token.getSigningInput());
-            return signed.length == 2 * ED25519_BYTES && signature.verify(signed);
-        };
+        return new SigningKey(jwk, verifier.supportedJWSAlgorithms().stream().map(JWSAlgorithm::getName), verifier);
     }
 
     @Nullable
@@ -130,8 +92,8 @@ final class SigningKey {
 
     boolean signed(JWSObject token) {
         try {
-            return verifier.verify(token);
-        } catch (JOSEException | GeneralSecurityException malformed) {
+            return verifier.verify(token.getHeader(), token.getSigningInput(), token.getSignature());
+        } catch (JOSEException malformed) {
             return false;
         }
     }
