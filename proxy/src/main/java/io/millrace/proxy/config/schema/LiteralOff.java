@@ -36,6 +36,7 @@ final class LiteralOff {
     /** Quotes mark the word as a name that is meant. */
     static void warn(Key<?> key, Node value, String path, Reading reading) {
         if (KEYS.contains(key.name())
+                && !path.endsWith("fastcgi.index")
                 && value instanceof ScalarNode word
                 && word.isPlain()
                 && !word.getValue().contains(".")

@@ -1,6 +1,5 @@
 package io.millrace.proxy.feature.importer.nginx;
 
-import io.millrace.proxy.config.foreign.Directive;
 import io.millrace.proxy.feature.importer.core.Mapping;
 import io.millrace.proxy.feature.importer.nginx.RequestFlow.FileAttempt;
 import io.millrace.proxy.feature.importer.nginx.ScriptSearch.Call;
@@ -15,11 +14,15 @@ import org.jspecify.annotations.Nullable;
 final class FastCgiRoutes {
 
     private static final int MAX_INDEX_NAMES = 7;
-    private static final String DIFFERENT_INDEXES =
-            "locations run an index in different ways, so its directories get 403; give them their own location";
-    private static final String DIFFERENCES = "hidden files and PHP source count as missing, and a missing script gets"
-            + " Millrace's 404. SCRIPT_NAME ends at the first .php. Scripts get all standard parameters, the client's"
-            + " query once, a path in the query percent-encoded, and REMOTE_USER only after a login. HTTP_HOST keeps its case";
+    private static final List<String> DIFFERENCES = List.of(
+            "hidden files and PHP source count as missing, and a missing script gets Millrace's 404. A POST to a"
+                    + " missing file gets 405 unless a script takes it",
+            "a guard on a script also covers its PATH_INFO and the directory whose index it is. A refused request"
+                    + " may get another of the statuses 400, 403 and 404",
+            "SCRIPT_NAME ends at the first .php, and a path with a second one may count as missing. Scripts get all"
+                    + " standard parameters but PATH_TRANSLATED, the client's query once, a path in the query"
+                    + " percent-encoded, and REMOTE_USER only after a login. DOCUMENT_ROOT has its links resolved,"
+                    + " and HTTP_HOST keeps its case");
 
     private FastCgiRoutes() {}
 
@@ -43,36 +46,6 @@ final class FastCgiRoutes {
         return call.isFixed() && call.path().start().endsWith(".php")
                 ? call.path().start() + rest
                 : null;
-    }
-
-    /**
-     * The ways in which the flow's directories run an index; empty unless each runs it or denies it. nginx finds the
-     * location of an index anew. The action applies the guards of that path itself.
-     */
-    static List<FlowEnding> indexScripts(NginxContext context, RequestFlow flow, String name) {
-        boolean isScript = name.matches("\\w[\\w-]*\\.php") && StaticRoutes.hasDirectories(flow);
-        List<FlowEnding> ends = isScript ? StaticRoutes.indexEnds(context, flow, name, "", "any/") : List.of();
-        List<FlowEnding> open = ends.stream()
-                .filter(end -> end.status() < 400 || !end.flow().files.isEmpty())
-                .toList();
-        return open.stream().allMatch(end -> runsItself(end, name) && isAlike(end, open.getFirst())) ? open : List.of();
-    }
-
-    private static boolean runsItself(FlowEnding end, String name) {
-        RequestFlow flow = end.flow();
-        return flow.script != null
-                && flow.redirects == 1
-                && flow.script.path().start().endsWith("/" + name);
-    }
-
-    private static boolean isAlike(FlowEnding one, FlowEnding other) {
-        return settings(one.flow().scope).equals(settings(other.flow().scope));
-    }
-
-    private static List<String> settings(NginxScope scope) {
-        List<Directive> all = new ArrayList<>(FastCgiParameters.of(scope).values());
-        List.of("root", "fastcgi_pass").forEach(name -> all.addAll(scope.peek(name)));
-        return all.stream().map(Directive::text).sorted().toList();
     }
 
     static boolean write(RouteDraft draft, Call call) {
@@ -109,7 +82,7 @@ final class FastCgiRoutes {
                         .needsAction(attempt.directive(), "the script must be among the files; an empty one will do");
             }
         }
-        draft.differsInGeneral(draft.end().directive(), DIFFERENCES);
+        DIFFERENCES.forEach(difference -> draft.differsInGeneral(draft.end().directive(), difference));
         boolean isComplete = ProxyRoutes.write(draft) && FastCgiParameters.write(draft, action);
         draft.route().put("rewrite", rewrite.isEmpty() ? null : rewrite);
         return isComplete;
@@ -136,8 +109,8 @@ final class FastCgiRoutes {
         List<String> names =
                 triesDirectories && StaticRoutes.hasDirectories(flow) ? FileSearch.index(first.scope()) : List.of();
         List<String> everywhere = names.stream()
-                .filter(name ->
-                        indexScripts(draft.context(), flow, name).stream().anyMatch(it -> isAlike(it, draft.end())))
+                .filter(name -> new IndexScripts(draft.context(), flow, name)
+                        .find().stream().anyMatch(it -> IndexScripts.isAlike(it, draft.end())))
                 .toList();
         List<String> index = new ArrayList<>();
         for (String name : names) {
@@ -153,13 +126,18 @@ final class FastCgiRoutes {
             if (!everywhere.contains(name)
                     && scripts.stream()
                             .anyMatch(it -> !front.startsWith(it.path().start()))) {
-                draft.context().out().needsAction(first.directive(), DIFFERENT_INDEXES);
+                draft.context().out().needsAction(first.directive(), IndexScripts.NOT_ALIKE);
+                // nginx does not go on to a later name where it denies this one.
+                break;
             } else if (!index.contains(name) || scripts.stream().anyMatch(it -> !RouteGuards.addsNothing(it, flow))) {
                 draft.differs(first.directive(), "an index file that another location handles or guards is not served");
             }
         }
         index.add(flow.leavesIndexToScript ? "off" : everywhere.isEmpty() ? "=" + front : front);
-        draft.route().child("fastcgi").put("refuse-directories", names.isEmpty() ? null : true);
+        if (!names.isEmpty()) {
+            draft.differsInGeneral(
+                    first.directive(), "a directory without an index counts as missing, and gets no 301 or 403");
+        }
         return Mapping.oneOrList(index);
     }
 }

@@ -268,7 +268,7 @@ final class RequestPhases {
     /** Splits off the directories if their index is a script, and returns the rest. */
     private List<RequestFlow> runIndex(RequestFlow flow, Directive cause) {
         for (String name : flow.files.getFirst().index()) {
-            List<FlowEnding> scripts = FastCgiRoutes.indexScripts(context, flow, name);
+            List<FlowEnding> scripts = new IndexScripts(context, flow, name).find();
             if (!scripts.isEmpty()) {
                 flow.leavesIndexToScript = true;
                 Split split =

@@ -129,7 +129,11 @@ record ScriptSearch(NginxContext context, NginxScope scope, Directive pass, List
                     : test(each, List.of()).negated();
             directories.yes().forEach(it -> run(it, call.to(it.path().plus(NginxText.of(index)))));
             for (RequestFlow other : directories.no()) {
-                if (hasIndex || location.contains("php") || !call.fallback().equals("off")) {
+                // The location may be nested in one for scripts.
+                boolean isForPhp = location.contains("php")
+                        || other.requests().patterns(RequestCheck.Subject.PATH).stream()
+                                .anyMatch(it -> it.suffixes().contains(".php"));
+                if (hasIndex || isForPhp || !call.fallback().equals("off")) {
                     other.differs(pass, "a file whose name does not end with .php counts as missing here");
                     missing(other, call);
                 } else {

@@ -219,6 +219,11 @@ final class StaticRoutes {
         for (String name : first.index()) {
             if (index.size() < MAX_ITEMS && isPlainFile(draft, name)) {
                 index.add(name);
+            } else if (!flow.leavesIndexToScript
+                    && indexEnds(draft.context(), flow, name, "").stream()
+                            .anyMatch(end -> end.flow().script != null && end.flow().redirects == 1)) {
+                draft.context().out().needsAction(first.directive(), IndexScripts.NOT_ALIKE);
+                break;
             } else if (!flow.leavesIndexToScript || !name.endsWith(".php")) {
                 draft.differs(
                         Objects.requireNonNullElse(first.scope().find("index"), first.directive()),
@@ -232,8 +237,15 @@ final class StaticRoutes {
         return flow.requests().patterns(RequestCheck.Subject.PATH).stream().noneMatch(path -> path.rejectsAll("", "/"));
     }
 
-    /** What nginx does with this index in samples of the flow's directories. {@code below} follows its first. */
-    static List<FlowEnding> indexEnds(NginxContext context, RequestFlow flow, String name, String... below) {
+    /** What nginx does with this index in samples of the flow's directories. */
+    static List<FlowEnding> indexEnds(NginxContext context, RequestFlow flow, String name, String below) {
+        return directories(flow, name, below).stream()
+                .flatMap(directory -> RequestPhases.probe(context, flow, directory + name).stream())
+                .toList();
+    }
+
+    /** Samples of the flow's directories. {@code below} follows its first. */
+    static List<String> directories(RequestFlow flow, String name, String... below) {
         List<TextPattern> own = flow.requests().patterns(RequestCheck.Subject.PATH);
         String start = own.stream()
                 .map(TextPattern::head)
@@ -253,9 +265,7 @@ final class StaticRoutes {
         }
         directories.removeIf(directory ->
                 !directory.startsWith(start) || own.stream().anyMatch(pattern -> !pattern.accepts(directory)));
-        return directories.stream()
-                .flatMap(directory -> RequestPhases.probe(context, flow, directory + name).stream())
-                .toList();
+        return List.copyOf(directories);
     }
 
     static boolean isPlainFile(RouteDraft draft, String name) {

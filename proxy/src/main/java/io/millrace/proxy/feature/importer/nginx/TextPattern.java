@@ -35,6 +35,7 @@ final class TextPattern {
     private final boolean ignoresRest;
     private final @Nullable TextPattern exception;
     private @Nullable String sampleDirectory;
+    private @Nullable List<String> samples;
 
     private TextPattern(Kind kind, List<String> values, boolean ignoreCase, @Nullable Pattern compiled) {
         this(kind, values, ignoreCase, compiled, null);
@@ -133,6 +134,14 @@ final class TextPattern {
             sampleDirectory = path.substring(0, path.lastIndexOf('/') + 1);
         }
         return sampleDirectory;
+    }
+
+    /** Accepted paths, from each alternative. */
+    List<String> samples() {
+        if (samples == null) {
+            samples = compiled == null ? values : PathRegexes.samples(compiled);
+        }
+        return samples;
     }
 
     List<String> suffixes() {

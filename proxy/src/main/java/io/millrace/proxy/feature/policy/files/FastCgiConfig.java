@@ -22,7 +22,6 @@ record FastCgiConfig(
         boolean followLinks,
         @Nullable String remoteRoot,
         ScriptIndex index,
-        boolean refusesDirectories,
         Map<String, ValueTemplate> params,
         String pool)
         implements ActionConfig {
@@ -65,7 +64,6 @@ record FastCgiConfig(
                 + (followLinks ? ", follows links out of the root" : "")
                 + (remoteRoot == null ? "" : ", scripts in " + remoteRoot + "/")
                 + index.describe()
-                + (refusesDirectories ? ", refuses other directories" : "")
                 + (params.isEmpty() ? "" : ", params " + String.join(" ", params.keySet()));
     }
 }

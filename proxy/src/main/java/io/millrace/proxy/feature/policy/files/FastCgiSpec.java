@@ -58,11 +58,6 @@ public final class FastCgiSpec extends PolicyType<Values, FastCgiConfig> {
             String.join(", ", DEFAULT_INDEX),
             "Scripts and files to try in a directory. The first script, in root, also gets the requests for missing"
                     + " files, unless the list ends with another path or with off. With =/PATH, no other script runs");
-    private static final Key<Boolean> REFUSE_DIRECTORIES = Key.withDefault(
-            "refuse-directories",
-            Scalars.bool(),
-            "false",
-            "Respond with 403 for a directory without an index, as nginx does. Otherwise it counts as missing");
     private static final Key<String> REMOTE_ROOT = Key.optional(
             "remote-root",
             Scalars.text("an absolute path", 4096, "/[^\\x00-\\x1f\\x7f]*", path -> path.replaceFirst("/+$", ""))
@@ -77,7 +72,7 @@ public final class FastCgiSpec extends PolicyType<Values, FastCgiConfig> {
             "FastCGI parameters to add or replace, with variables. An empty value removes one");
     private static final Key<Values> KEY = Key.optional(
             "fastcgi",
-            new ShortForm<>(new Section(List.of(ROOT, INDEX, REFUSE_DIRECTORIES, REMOTE_ROOT, PARAMS)), ROOT),
+            new ShortForm<>(new Section(List.of(ROOT, INDEX, REMOTE_ROOT, PARAMS)), ROOT),
             "none",
             "Serve files from a directory, and run its PHP scripts on pool, which then speaks FastCGI");
 
@@ -108,7 +103,6 @@ public final class FastCgiSpec extends PolicyType<Values, FastCgiConfig> {
                                         .map(Located::value)
                                         .toList()
                                 : DEFAULT_INDEX),
-                scripts.of(REFUSE_DIRECTORIES),
                 params(scripts),
                 PolicySpec.actionPools(owner).findFirst().orElseThrow().value());
     }

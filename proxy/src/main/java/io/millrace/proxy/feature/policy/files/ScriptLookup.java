@@ -86,9 +86,6 @@ final class ScriptLookup {
             return redirects ? new LookupResult(Outcome.DIRECTORY) : new LookupResult(script);
         }
         LookupResult file = entry == null ? new LookupResult(Outcome.MISSING) : files.get();
-        if (directory && config.refusesDirectories() && file.outcome() == Outcome.MISSING) {
-            return new LookupResult(redirects ? Outcome.DIRECTORY : Outcome.FORBIDDEN);
-        }
         script = file.outcome() == Outcome.MISSING ? frontController(requested) : null;
         return script == null ? file : new LookupResult(script);
     }

@@ -12,11 +12,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @NullMarked
 class FastCgiImportTest {
 
     private static final String PASS = "include fastcgi.conf; fastcgi_pass php;";
+    private static final String FRONT = "index index.php; location / { try_files $uri $uri/ /index.php?$args; } ";
 
     @TempDir
     private Path directory;
@@ -41,9 +43,9 @@ class FastCgiImportTest {
     void recommendedSitesImportWithoutTheirIncludes() throws Exception {
         assertThat(valid(PhpSites.WORDPRESS)).contains("index: [index.php, /index.php]", "SERVER_NAME: a.test");
         assertThat(valid(PhpSites.LARAVEL)).contains("=/index.php").doesNotContain("index.php, /index.php");
-        assertThat(valid(PhpSites.SYMFONY)).contains("APP_ENV: prod").doesNotContain("refuse-directories");
+        assertThat(valid(PhpSites.SYMFONY)).contains("APP_ENV: prod");
         assertThat(valid(PhpSites.DOKUWIKI)).contains("/doku.php?id=$1", "/lib/exe/fetch.php?media=$1");
-        assertThat(valid(PhpSites.DEBIAN)).contains("refuse-directories: true", "taken to be the file");
+        assertThat(valid(PhpSites.DEBIAN)).contains("index: [index.php, index.html, off]", "taken to be the file");
     }
 
     @Test
@@ -105,9 +107,56 @@ class FastCgiImportTest {
         String admin = "location ~ ^/admin/.*php$ { include fastcgi.conf; fastcgi_pass 127.0.0.1:9001; } ";
 
         assertThat(Imports.report(site(admin + php + "location / { try_files $uri $uri/ /index.php?$args; }")))
-                .containsSubsequence("To do", "run an index in different ways");
+                .containsSubsequence("To do", "run their index script alike");
         assertThat(Imports.report(site(php + "try_files $uri @a; location @a { rewrite ^(.*)$ $1.php last; }")))
                 .containsSubsequence("To do", "even if their file exists");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "location ~ ^/(?!files|uploads).*\\.php$ { PASS }",
+                "rewrite ^/uploads/.*\\.php$ / redirect; location ~ \\.php$ { PASS }",
+                "rewrite ^/uploads/.*\\.php$ /index.php last; location ~ \\.php$ { PASS }",
+                "location ~ \\.php$ { include fastcgi.conf; if ($uri !~ ^/uploads/) { fastcgi_pass php; } }",
+                "location ~ \\.php$ { location ~ /uploads/ { } PASS }",
+                "location ~ \\.php$ { PASS fastcgi_param SCRIPT_FILENAME $document_root/index.php; }"
+            })
+    void aDirectoryRunsNoIndexThatNginxWouldNotRun(String scripts) throws Exception {
+        assertThat(valid(FRONT + scripts.replace("PASS", PASS)))
+                .contains("=/index.php")
+                .doesNotContain("index.php, /index.php");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "location ^~ /uploads/ { } location ~ \\.php$ { PASS }",
+                "if ($request_uri ~ ^(.*/)index\\.php$) { return 301 /; } location ~ \\.php$ { PASS }",
+                "location ~ \\.php$ { location ~ ^/admin/ { allow 10.0.0.1; deny all; PASS } PASS }"
+            })
+    void otherRulesLeaveTheIndex(String scripts) throws Exception {
+        assertThat(valid(FRONT + scripts.replace("PASS", PASS))).contains("index: [index.php, /index.php]");
+    }
+
+    @Test
+    void noLaterIndexStandsInForAScriptThatCannotRun() throws Exception {
+        String site = "index index.php index.html; location ~ ^/(?!uploads).*\\.php$ { %s } ".formatted(PASS);
+
+        assertThat(valid(site + "location / { try_files $uri $uri/ /index.php?$args; }"))
+                .doesNotContain("index.html");
+        assertThat(valid(site)).contains("index: []");
+    }
+
+    @Test
+    void anIndexThatIsOffGetsNoWarning() throws Exception {
+        ImportResult result = site(PhpSites.WORDPRESS);
+
+        assertThat(result.yaml()).contains("index: off");
+        assertThat(((ConfigReader.Valid) Imports.read(directory, result))
+                        .warnings()
+                        .toString())
+                .doesNotContain("switches nothing off");
     }
 
     @Test

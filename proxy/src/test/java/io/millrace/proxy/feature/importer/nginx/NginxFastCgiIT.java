@@ -64,6 +64,12 @@ class NginxFastCgiIT {
 
     private static final List<Reported> USUAL = List.of(
             new Reported(
+                    "a directory without an index counts as missing",
+                    it -> it.aspect().equals("status")
+                            && it.peer().matches("301|403")
+                            && it.request().target().matches("/(bare|docs|admin|uploads)/?(\\?a=1)?")
+                            && it.millrace().equals("200")),
+            new Reported(
                     "HTTP_HOST keeps its case",
                     it -> it.aspect().equals("response http_host") && it.peer().equalsIgnoreCase(it.millrace())),
             new Reported(
@@ -72,9 +78,10 @@ class NginxFastCgiIT {
                     "a guard also covers its path",
                     it -> it.millrace().equals("404") && it.request().target().matches(".*\\.(PHP|php/)")),
             new Reported(
-                    "", it -> it.aspect().equals("status") && (it.peer() + it.millrace()).matches("40[34]40[034]")),
+                    "another of the statuses 400, 403 and 404",
+                    it -> it.aspect().equals("status") && (it.peer() + it.millrace()).matches("40[34]40[034]")),
             new Reported(
-                    "",
+                    "another of the statuses 400, 403 and 404",
                     it -> it.millrace().equals("400") && it.request().target().matches(".*(//|\\.\\.|%2F).*")),
             new Reported(
                     "",
@@ -136,7 +143,9 @@ class NginxFastCgiIT {
         compare(
                 directory,
                 PhpSites.DEBIAN,
-                new Reported("", it -> it.peer().equals("404") && it.millrace().equals("405")));
+                new Reported(
+                        "A POST to a missing file gets 405",
+                        it -> it.peer().equals("404") && it.millrace().equals("405")));
     }
 
     @Test

@@ -43,8 +43,7 @@ final class ScriptShortcutsTest {
     }
 
     private ScriptLookup lookup(String... index) throws IOException {
-        FastCgiConfig config =
-                new FastCgiConfig(root, false, null, ScriptIndex.of(List.of(index)), false, Map.of(), "php");
+        FastCgiConfig config = new FastCgiConfig(root, false, null, ScriptIndex.of(List.of(index)), Map.of(), "php");
         return new ScriptLookup(config, new PrivateFiles(() -> 0, List.of()), List::of, false);
     }
 
