@@ -8,6 +8,7 @@ import io.millrace.proxy.feature.importer.core.ImportResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -40,6 +41,7 @@ class FastCgiImportTest {
     }
 
     @Test
+    @Tag("import")
     void recommendedSitesImportWithoutTheirIncludes() throws Exception {
         assertThat(valid(PhpSites.WORDPRESS)).contains("index: [index.php, /index.php]", "SERVER_NAME: a.test");
         assertThat(valid(PhpSites.LARAVEL)).contains("=/index.php").doesNotContain("index.php, /index.php");
@@ -86,6 +88,7 @@ class FastCgiImportTest {
             location ~ \\.php$ { include fastcgi.conf; fastcgi_pass $http_x; }     | cannot choose the backend
             location / { auth_request /a.php; } location = /a.php { PASS }         | write auth.forward by hand
             """)
+    @Tag("import")
     void whatHasNoEquivalentFailsTheCheck(String server, String advice) throws Exception {
         ImportResult result = site(server.replace("PASS", PASS));
 
@@ -102,6 +105,7 @@ class FastCgiImportTest {
     }
 
     @Test
+    @Tag("import")
     void whatWouldBreakTheSiteIsReportedEarly() throws Exception {
         String php = "index index.php; location ~ \\.php$ { %s } ".formatted(PASS);
         String admin = "location ~ ^/admin/.*php$ { include fastcgi.conf; fastcgi_pass 127.0.0.1:9001; } ";
@@ -135,6 +139,7 @@ class FastCgiImportTest {
                 "if ($request_uri ~ ^(.*/)index\\.php$) { return 301 /; } location ~ \\.php$ { PASS }",
                 "location ~ \\.php$ { location ~ ^/admin/ { allow 10.0.0.1; deny all; PASS } PASS }"
             })
+    @Tag("import")
     void otherRulesLeaveTheIndex(String scripts) throws Exception {
         assertThat(valid(FRONT + scripts.replace("PASS", PASS))).contains("index: [index.php, /index.php]");
     }
