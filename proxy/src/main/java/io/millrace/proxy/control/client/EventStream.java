@@ -50,7 +50,8 @@ public final class EventStream implements AutoCloseable {
 
     private String lineOrNull() throws CommandFailure {
         try {
-            return CompletableFuture.supplyAsync(this::readOrNull)
+            // Not in the common pool: with two cores it has one thread, which a silent stream would hold.
+            return CompletableFuture.supplyAsync(this::readOrNull, Thread::startVirtualThread)
                     .orTimeout(longestSilence.toMillis(), TimeUnit.MILLISECONDS)
                     .join();
         } catch (CompletionException silent) {

@@ -8,6 +8,9 @@ import java.io.PipedInputStream;
 import java.io.PipedOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ForkJoinPool;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -18,6 +21,25 @@ class EventStreamTest {
         byte[] sent = ":\n\nid: 1\ndata: {}\n\n".getBytes(StandardCharsets.UTF_8);
         try (EventStream events = new EventStream(new ByteArrayInputStream(sent), Duration.ofMinutes(1))) {
             assertThat(events.nextOrNull()).isEqualTo("{}");
+        }
+    }
+
+    @Test
+    void silentStreamsDoNotHoldUpAnother() throws Exception {
+        byte[] sent = "data: {}\n".getBytes(StandardCharsets.UTF_8);
+        List<PipedOutputStream> nodes = new ArrayList<>();
+        try (EventStream events = new EventStream(new ByteArrayInputStream(sent), Duration.ofSeconds(10))) {
+            for (int i = 0; i < ForkJoinPool.getCommonPoolParallelism(); i++) {
+                nodes.add(new PipedOutputStream());
+                EventStream silent = new EventStream(new PipedInputStream(nodes.getLast()), Duration.ofMillis(20));
+                assertThatThrownBy(silent::nextOrNull).isInstanceOf(CommandFailure.class);
+            }
+
+            assertThat(events.nextOrNull()).isEqualTo("{}");
+        } finally {
+            for (PipedOutputStream node : nodes) {
+                node.close();
+            }
         }
     }
 
