@@ -61,6 +61,13 @@ public final class Reading {
         }
     }
 
+    private record Unexpanded(Spot spot, String text) implements Step {
+        @Override
+        public void apply(Reading reading) {
+            reading.unexpanded.put(spot, text);
+        }
+    }
+
     private final String file;
     /** The position of each included file, from 1. */
     private final Map<String, Integer> included = new HashMap<>();
@@ -75,6 +82,7 @@ public final class Reading {
     private final Map<Node, Object> shown = new IdentityHashMap<>();
     private final List<ConfigProblem> warnings = new ArrayList<>();
     private final Map<Spot, String> schemes = new HashMap<>();
+    private final Map<Spot, String> unexpanded = new HashMap<>();
     private final Map<Path, byte[]> pages = new HashMap<>();
     private final Map<Class<?>, Object> states = new HashMap<>();
     private final Set<Path> privatePaths = new HashSet<>();
@@ -417,6 +425,18 @@ public final class Reading {
 
     public String schemeOrNull(Spot spot) {
         return schemes.isEmpty() ? null : schemes.get(spot);
+    }
+
+    /** Notes a value for {@link #quotable}. */
+    public void noteVariables(ScalarNode node, String path) {
+        if (Variables.occurIn(node.getValue())) {
+            repeatably(new Unexpanded(Spot.of(node, path), node.getValue()));
+        }
+    }
+
+    /** What a message may quote of a noted value: its variables as written, since they may hold a secret. */
+    public String quotable(Spot spot, String value) {
+        return unexpanded.getOrDefault(spot, value);
     }
 
     public boolean clean() {

@@ -20,10 +20,12 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.snakeyaml.engine.v2.nodes.Node;
+import org.snakeyaml.engine.v2.nodes.ScalarNode;
 import org.snakeyaml.engine.v2.nodes.Tag;
 
 /**
- * The address of an endpoint: {@code host:port}, a host alone, or a URL without a path such as {@code http://10.0.0.1:80/}.
+ * The address of an endpoint: {@code host:port}, a host alone, or a URL without a path such as
+ * {@code http://10.0.0.1:80/}.
  *
  * <p>The scheme supplies the default port and must agree with the pool's {@code tls}. It does not switch TLS on:
  * behind a layer-4 listener, {@code https://} could as well mean that the client's own TLS passes through.
@@ -55,6 +57,7 @@ final class EndpointAddressType implements ValueType<InetSocketAddress> {
         if (!written.scheme().isEmpty()) {
             reading.noteScheme(Spot.of(node, path), written.scheme());
         }
+        reading.noteVariables((ScalarNode) node, path);
         return written.address();
     }
 

@@ -69,7 +69,7 @@ final class PortlessChecks {
                 binds.stream().map(InetSocketAddress::getAddress).distinct().toList();
         for (Values endpoint : portless) {
             Located<InetSocketAddress> address = endpoint.located(PoolSpec.ADDRESS);
-            String text = EndpointAddress.text(address.value());
+            String text = reading.quotable(address.spot(), EndpointAddress.text(address.value()));
             if (obstacle != null) {
                 String expected = "a port, as in " + text + ":80; " + obstacle;
                 reading.refuse(address.spot(), new Refused("no port in", expected), text);

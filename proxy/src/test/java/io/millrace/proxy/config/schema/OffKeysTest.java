@@ -53,6 +53,10 @@ final class OffKeysTest {
             entry("listeners.routes.response-rate", "rate: 1Mbit"),
             entry("listeners.static", "root: ."),
             entry("listeners.routes.static", "root: ."),
+            entry("listeners.fastcgi", "root: ."),
+            entry("listeners.routes.fastcgi", "root: ."),
+            entry("listeners.fastcgi.root", "directory: ."),
+            entry("listeners.routes.fastcgi.root", "directory: ."),
             entry("acme", "email: a@b.test, accept-terms: true"),
             entry("links", "name: k, source: 10.0.0.1"),
             entry("pools", "name: p, endpoints: a:1, tls: on, proxy-protocol: v2"),
@@ -83,6 +87,7 @@ final class OffKeysTest {
             "command",
             "datacenter",
             "else",
+            "endpoints",
             "expect",
             "expect-body",
             "expect-body-regex",
@@ -141,8 +146,8 @@ final class OffKeysTest {
         return found;
     }
 
-    private static boolean isSwitch(Key<?> key) {
-        return key.mayBeOff() || listsOff(key.type().schema());
+    private static boolean isSwitch(String path, Key<?> key) {
+        return key.mayBeOff() || listsOff(key.type().schema()) || path.endsWith("fastcgi.index");
     }
 
     private static boolean listsOff(Object schema) {
@@ -162,8 +167,12 @@ final class OffKeysTest {
         if (keys.startsWith("static: {")) {
             // It takes the place of the pool.
             base = base.equals("pool: p") ? "" : base.replace("routes: { pool: p }, ", "");
-        } else if (keys.startsWith("rewrite: {")) {
+        } else if (keys.startsWith("rewrite: {") || keys.startsWith("fastcgi: {")) {
             base = base.replace("routes: { pool: p }", "pool: p");
+        }
+        if (keys.contains("fastcgi: {")) {
+            // The pool then takes no HTTP requests.
+            base = base.replace("auth: { forward: { pool: p } }, ", "");
         }
         String section = "{ <<: { " + base + " }, " + keys + " }";
         if (path.endsWith("error-pages")) {
@@ -191,7 +200,7 @@ final class OffKeysTest {
         List<String> refused = new ArrayList<>();
         ACCEPTING.forEach((path, key) -> {
             // That section is the one of pools, but here it has no TLS or PROXY header to inherit.
-            if (!isSwitch(key) || parent(path).equals("kubernetes.pool-defaults.health-check")) {
+            if (!isSwitch(path, key) || parent(path).equals("kubernetes.pool-defaults.health-check")) {
                 return;
             }
             // It needs a pool with an agent; see AgentCheckIT.
@@ -222,7 +231,8 @@ final class OffKeysTest {
     @Test
     void everyOtherKeyThatAcceptsTheWordHoldsAFileOrText() {
         Stream<String> unexplained = ACCEPTING.entrySet().stream()
-                .filter(each -> !isSwitch(each.getValue()) && !each.getValue().required())
+                .filter(each -> !isSwitch(each.getKey(), each.getValue())
+                        && !each.getValue().required())
                 .filter(each -> !each.getValue().type().expected().matches("a (file path|directory).*"))
                 .filter(each -> !TEXT.contains(each.getValue().name())
                         && !(each.getValue().type() instanceof DeferredList))

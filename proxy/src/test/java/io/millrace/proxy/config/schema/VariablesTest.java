@@ -94,7 +94,7 @@ final class VariablesTest {
     @ParameterizedTest(name = "{1}")
     @CsvSource(delimiter = '|', textBlock = """
             POOL     | endpoints: ${URL}                      | user name or password
-            POOL     | endpoints: ${TOKEN}                    | not valid "${TOKEN}"
+            POOL     | endpoints: ${TOKEN}                    | no port in "${TOKEN}"
             POOL     | endpoints: ${YAML}                     | more than one address
             POOL     | timeouts: { connect: "${URL}" }        | not a duration "${URL}"
             POOL     | tls: ${URL}                            | "${URL}"

@@ -223,7 +223,7 @@ class ForwardingChecksTest {
                         .map(Key::name))
                 .containsOnly("""
                         name bind protocol pool split routes route-order max-connections when-full connection-limit access limits tls http3
-                        proxy-protocol tcp-keepalive udp socket access-log bandwidth-group static error-pages compression
+                        proxy-protocol tcp-keepalive udp socket access-log bandwidth-group static fastcgi error-pages compression
                         forwarding balance hash affinity timeouts overload health-check ejection failover connect-retry
                         close-on close-on-down transparent via discovery endpoint-capacity zones endpoints""".split("\\s+", -1));
     }

@@ -90,7 +90,7 @@ record ClientAuth(
         return parsed.cas();
     }
 
-    /** A host has one rule. Its other Ingresses are served only if that admits nobody whom their own would refuse. */
+    /** A host has one rule. Its other Ingresses are served only if that rule is at least as strict as their own. */
     void requireMetBy(@Nullable ClientAuth ofHost, Inputs inputs) throws InvalidException, UnresolvedException {
         if (ofHost == null) {
             throw new InvalidException("it asks for client certificates, but its host has no " + SECRET);
