@@ -52,7 +52,22 @@ final class WarmUpTest {
         assertThat(samples).doesNotContainIgnoringCase("private").doesNotContain("10.0.0.0");
         for (PolicyKey<?, ?> policy : Extensions.of(PolicyKey.class)) {
             String key = policy.key().name();
-            assertThat(samples.contains(key + ": ")).as(key).isEqualTo(!key.equals("filters"));
+            assertThat(samples.contains(key + ": ")).as(key).isEqualTo(!key.matches("filters|fastcgi"));
+        }
+    }
+
+    @Test
+    void aFastCgiRouteWarmsUpAsStaticFilesBeforeAPool() throws Exception {
+        String site = Sites.PLAIN.replace("pool: private", "fastcgi: private, pool: private");
+        Shape shape = Shape.of(Sites.read(directory, site));
+
+        assertThat(shape.listeners().toString())
+                .contains("static: { root: www, else: sample }")
+                .doesNotContain("private");
+        try (Backends backends = new Backends(70_000);
+                SampleConfig sample = new SampleConfig(shape, backends)) {
+            backends.start();
+            assertThat(sample.config(shape.listeners().get(0)).listeners()).hasSize(1);
         }
     }
 

@@ -146,7 +146,7 @@ final class FileOrderGuardsTest {
 
         assertThat(OwnPath.Kind.values())
                 .filteredOn(kind -> new OwnPath(kind, "/a").needsMore(owner, open))
-                .containsExactly(OwnPath.Kind.SUFFIX, OwnPath.Kind.TARGET);
+                .containsExactly(OwnPath.Kind.SUFFIX, OwnPath.Kind.SCRIPT, OwnPath.Kind.PATH_INFO, OwnPath.Kind.TARGET);
     }
 
     @Test
