@@ -99,10 +99,13 @@ record Selection(
     /** For a selection that is not configured and matches nothing. */
     Problem notFound() {
         String kind = listener == null ? "endpoint" : endpoint == null ? "listener" : "listener or endpoint";
+        String hint = endpoint != null && EndpointAddress.lacksPort(endpoint)
+                ? " (expected: an address as ctl endpoints shows it, with its port if it has one)"
+                : "";
         return new Problem(
                 HttpResponseStatus.NOT_FOUND,
                 id == ConnectionIds.NONE
-                        ? "no such " + kind
+                        ? "no such " + kind + hint
                         : "this node has no connection with ID " + id + "; it has ended, or another process listed it");
     }
 

@@ -162,9 +162,10 @@ class ConnectionCommandsIT {
         assertThat(ctl(node, 2, "disconnect --id 7 --client 127.0.0.1")).contains("another filter");
         assertThat(ctl(node, 2, "disconnect --client=")).contains("expected: an IP address");
         assertThat(ctl(node, 2, "disconnect --client 127.0.0.1/8")).contains("127.0.0.0/8");
-        for (String wrong : List.of("", "one", "one/", "one/127.0.0.1", "one/db.example:1", "/" + one.address())) {
+        for (String wrong : List.of("", "one", "one/", "one/db.example:1", "/" + one.address())) {
             assertThat(ctl(node, 2, "disconnect --endpoint=" + wrong)).contains("db/10.0.0.5:5432");
         }
+        assertThat(ctl(node, 1, "disconnect --endpoint one/127.0.0.1")).contains("no such endpoint", "with its port");
         assertThat(ctl(node, 1, "disconnect --endpoint two/" + one.address())).contains("no such endpoint");
         assertThat(ctl(node, 1, "disconnect --client 127.0.0.1 --scope cluster"))
                 .contains("cluster");
