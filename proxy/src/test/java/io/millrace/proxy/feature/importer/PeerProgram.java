@@ -44,4 +44,10 @@ public enum PeerProgram {
                 .redirectOutput(directory.resolve("peer.log").toFile())
                 .start();
     }
+
+    /** The directive that loads the stream module of the nginx under test. */
+    public static String loadNginxStream() {
+        Path program = Path.of(System.getProperty("millrace.test.nginx", "/usr/sbin/nginx"));
+        return "load_module " + program.resolveSibling("../lib/nginx/modules/ngx_stream_module.so") + ";";
+    }
 }

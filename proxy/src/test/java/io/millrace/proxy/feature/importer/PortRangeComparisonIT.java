@@ -37,7 +37,7 @@ final class PortRangeComparisonIT {
         String source = peer == PeerProgram.HAPROXY
                 ? "listen l|timeout connect 5s|timeout client 30s|timeout server 30s|balance roundrobin"
                         + "|bind 127.0.0.1:9000-9299,127.0.0.1:2021,127.0.0.1:8080|" + lines + "|"
-                : "load_module /usr/lib/nginx/modules/ngx_stream_module.so;|events {}|stream {|server {|"
+                : PeerProgram.loadNginxStream() + "|events {}|stream {|server {|"
                         + " listen 127.0.0.1:9000-9299; listen 127.0.0.1:2021; listen 127.0.0.1:8080; " + lines
                         + " } }";
         List<ServerSocket> servers = new ArrayList<>();

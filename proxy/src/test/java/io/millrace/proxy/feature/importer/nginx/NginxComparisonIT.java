@@ -630,8 +630,7 @@ class NginxComparisonIT {
     @Test
     @Tag("import")
     void aStreamServerKeepsItsAddressRules(@TempDir Path directory) throws Exception {
-        Path program = Path.of(System.getProperty("millrace.test.nginx", "/usr/sbin/nginx"));
-        String source = "load_module " + program.resolveSibling("../lib/nginx/modules/ngx_stream_module.so") + ";\n"
+        String source = PeerProgram.loadNginxStream() + "\n"
                 + "events {} stream { server { listen 8080; deny 127.0.1.1; proxy_pass @A@; } }";
         try (PeerComparison comparison = new PeerComparison(PeerProgram.NGINX, directory, source)) {
             assertThat(comparison.result().yaml()).contains("protocol: tcp");
