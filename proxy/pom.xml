@@ -646,6 +646,11 @@
                   <appendAssemblyId>false</appendAssemblyId>
                   <attach>false</attach>
                   <tarLongFileMode>gnu</tarLongFileMode>
+                  <!-- As root, tar restores the owner, who could then change what root runs. -->
+                  <overrideUid>0</overrideUid>
+                  <overrideGid>0</overrideGid>
+                  <overrideUserName>root</overrideUserName>
+                  <overrideGroupName>root</overrideGroupName>
                 </configuration>
               </execution>
             </executions>
@@ -710,19 +715,24 @@
                     </data>
                     <data>
                       <type>file</type>
-                      <src>${packages.source}/deb/millrace.yaml</src>
-                      <dst>/etc/millrace/millrace.yaml</dst>
-                      <conffile>true</conffile>
+                      <src>${packages.source}/service/millrace.yaml</src>
+                      <dst>/usr/share/millrace/millrace.yaml</dst>
                     </data>
                     <data>
                       <type>file</type>
-                      <src>${packages.source}/deb/default</src>
-                      <dst>/etc/default/millrace</dst>
-                      <conffile>true</conffile>
+                      <src>${packages.source}/service/default</src>
+                      <dst>/usr/share/millrace/default</dst>
+                    </data>
+                    <data>
+                      <type>template</type>
+                      <paths>
+                        <path>etc/default</path>
+                        <path>etc/millrace</path>
+                      </paths>
                     </data>
                     <data>
                       <type>file</type>
-                      <src>${packages.source}/deb/logrotate</src>
+                      <src>${packages.source}/service/logrotate</src>
                       <dst>/etc/logrotate.d/millrace</dst>
                       <conffile>true</conffile>
                     </data>
@@ -734,12 +744,12 @@
                     </data>
                     <data>
                       <type>file</type>
-                      <src>${packages.source}/deb/forwarding.conf</src>
+                      <src>${packages.source}/service/forwarding.conf</src>
                       <dst>/usr/share/millrace/forwarding.conf</dst>
                     </data>
                     <data>
                       <type>file</type>
-                      <src>${packages.source}/deb/enable-forwarding</src>
+                      <src>${packages.source}/service/enable-forwarding</src>
                       <dst>/usr/share/millrace/enable-forwarding</dst>
                       <mapper>
                         <type>perm</type>
@@ -748,7 +758,7 @@
                     </data>
                     <data>
                       <type>file</type>
-                      <src>${packages.source}/deb/stop-service</src>
+                      <src>${packages.source}/service/stop-service</src>
                       <dst>/usr/share/millrace/stop-service</dst>
                       <mapper>
                         <type>perm</type>
@@ -757,12 +767,12 @@
                     </data>
                     <data>
                       <type>file</type>
-                      <src>${packages.source}/deb/millrace.service</src>
+                      <src>${packages.source}/service/millrace.service</src>
                       <dst>/lib/systemd/system/millrace.service</dst>
                     </data>
                     <data>
                       <type>file</type>
-                      <src>${packages.source}/deb/millrace-bird.service</src>
+                      <src>${packages.source}/service/millrace-bird.service</src>
                       <dst>/lib/systemd/system/millrace-bird.service</dst>
                     </data>
                     <data>

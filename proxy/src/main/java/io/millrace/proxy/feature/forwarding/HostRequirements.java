@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 final class HostRequirements {
     static final String NO_CAPABILITY =
             "kernel forwarding needs CAP_NET_ADMIN, as root or as an ambient capability; for the Debian service, run"
-                    + " `sudo /usr/share/millrace/enable-forwarding`; for a container, use `--user 0 --cap-add NET_ADMIN`";
+                    + " `sudo /usr/share/millrace/enable-forwarding` (below /usr/local with the tarball);"
+                    + " for a container, use `--user 0 --cap-add NET_ADMIN`";
 
     private static final int CAP_NET_ADMIN = 12;
 

@@ -145,16 +145,15 @@ final class DebianPackagesIT {
         assertThat(root.file("/run/systemctl.log")).content().contains("--signal=USR1 millrace.service");
     }
 
-    /** Installs a later version whose default configuration differs. {@link SystemdUpgradeIT} upgrades a running service. */
+    /** Installs a later version whose sample differs, without a question. {@link SystemdUpgradeIT} upgrades a running service. */
     private static void upgrade(DebianRoot root) throws Exception {
         root.shell().run("""
                 dpkg-deb --raw-extract /tmp/millrace.deb /tmp/next
                 sed -i 's/^Version: .*/&+1/' /tmp/next/DEBIAN/control
-                echo '# next version' >>/tmp/next/etc/millrace/millrace.yaml
+                echo '# next version' >>/tmp/next/usr/share/millrace/millrace.yaml
                 dpkg-deb -Znone --build /tmp/next /tmp/next.deb
-                dpkg --force-confdef --install /tmp/next.deb
+                dpkg --install /tmp/next.deb
                 """);
-        assertThat(root.file(CONFIG + ".dpkg-dist")).content().contains("# next version");
         assertThat(root.file("/run/systemctl.log")).content().doesNotContain("start", "stop");
     }
 

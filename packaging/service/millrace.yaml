@@ -1,5 +1,5 @@
-# The configuration of millrace.service. Apply changes with: systemctl reload millrace
-# The manual and more examples are in /usr/share/doc/millrace.
+# The configuration of millrace.service. Apply changes with: sudo millrace ctl reload
+# To put a site behind it, see docs/tasks/SITE.md in /usr/share/doc/millrace or in the tarball.
 
 # The admin API and console on 127.0.0.1:9900, used by "millrace ctl" and "millrace top".
 # Every local user can read it. Changes need sudo, or a token-file for other users and their browsers.
