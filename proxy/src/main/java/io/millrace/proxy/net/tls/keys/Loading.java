@@ -259,7 +259,8 @@ public final class Loading {
         } catch (NoSuchFileException e) {
             throw new MaterialException("there is no such file", e);
         } catch (AccessDeniedException e) {
-            throw new MaterialException("it cannot be read: permission denied", e);
+            throw new MaterialException(
+                    "it cannot be read: permission denied for the user " + System.getProperty("user.name"), e);
         } catch (IOException e) {
             throw new MaterialException("it cannot be read: " + e.getMessage(), e);
         }
