@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The script of {@code docs/operate/DEPLOYMENTS.md} replaces every server behind two nodes, under load. */
+/** The script of {@code docs/tasks/DEPLOY.md} replaces every server behind two nodes, under load. */
 @Tag("cluster")
 class DeploymentIT {
 
@@ -169,7 +169,7 @@ class DeploymentIT {
     }
 
     private ChildProcess startScript() throws IOException {
-        String page = Files.readString(Path.of("..", "docs", "operate", "DEPLOYMENTS.md"));
+        String page = Files.readString(Path.of("..", "docs", "tasks", "DEPLOY.md"));
         program(
                 "deploy.sh",
                 Pattern.compile("(?s)```sh\n(#!.*?)```")
@@ -183,6 +183,7 @@ class DeploymentIT {
                 echo "replacing $1"
                 until [ -e "stopped-${1#*:}" ]; do sleep 0.01; done
                 """);
+        program("sudo", "#!/bin/sh\nexec \"$@\"\n");
         program("millrace", """
                 #!/bin/sh
                 exec '%s/bin/java' %s -cp '%s' io.millrace.proxy.cli.Main "$@" --address 127.0.0.1:%d
