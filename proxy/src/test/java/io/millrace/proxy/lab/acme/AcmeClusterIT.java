@@ -105,7 +105,9 @@ class AcmeClusterIT {
         for (Map.Entry<String, JsonNode> path :
                 json.readTree(node.admin("/openapi.json")).get("paths").properties()) {
             if (path.getValue().has("get") && !path.getKey().contains("{")) {
-                visible.append(node.exchange(9900, AcmeNode.get(node.address() + ":9900", path.getKey()))
+                // By default, this route counts for ten seconds before it responds.
+                String target = path.getKey().equals("/clients") ? "/clients?for=1s" : path.getKey();
+                visible.append(node.exchange(9900, AcmeNode.get(node.address() + ":9900", target))
                         .text());
             }
         }
