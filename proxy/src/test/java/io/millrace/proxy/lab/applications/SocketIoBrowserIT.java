@@ -50,7 +50,7 @@ class SocketIoBrowserIT {
 
     @BeforeAll
     static void install() throws Exception {
-        NpmPackages.install(packages, "socket.io@4.8.1");
+        NpmPackages.install(packages, "socket.io@4.8.4");
     }
 
     private static void awaitEchoes(Browser browser) {

@@ -76,7 +76,7 @@ class SocketIoIT {
 
     @BeforeAll
     static void install() throws Exception {
-        NpmPackages.install(directory, "socket.io@4.8.1", "socket.io-client@4.8.1");
+        NpmPackages.install(directory, "socket.io@4.8.4", "socket.io-client@4.8.4");
     }
 
     @ParameterizedTest
