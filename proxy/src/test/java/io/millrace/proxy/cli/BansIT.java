@@ -108,6 +108,15 @@ class BansIT {
     }
 
     @Test
+    void anAddressMayComeWithItsLineEndOrInvisibleCharactersAndAWrongOneIsShown() throws Exception {
+        start("off");
+
+        assertThat(ctl(node, 0, "ban \ufeff" + BANNED + "\r")).startsWith(BANNED + " is banned");
+        assertThat(isServed(BANNED)).isFalse();
+        assertThat(ctl(node, 2, "ban 192.0.2.1:80")).contains("address \"192.0.2.1:80\" (expected: an IP address");
+    }
+
+    @Test
     @Tag("lab")
     void aBanEndsAndRefusesOneClientOnEveryListenerUntilItIsRemoved() throws Exception {
         start("off");

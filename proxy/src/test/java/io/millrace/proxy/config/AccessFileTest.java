@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** How {@code allow-file} and {@code deny-file} are read, and read again. */
 @NullMarked
@@ -71,8 +72,8 @@ final class AccessFileTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"UTF-8, \\n", "UTF-8, \\r\\n", "UTF-8, \\r", "UTF-16LE, \\r\\n", "UTF-16BE, \\n"})
-    void readsFilesAsPeopleAndPublishersSaveThem(String charset, String lineEnd) throws IOException {
+    @ValueSource(strings = {"\n", "\r\n", "\r"})
+    void readsFilesAsPeopleAndPublishersSaveThem(String lineEnd) throws IOException {
         String text = """
                 \uFEFF; Published list, 2 sources
                 # Büro; 10.9.9.9
@@ -82,18 +83,59 @@ final class AccessFileTest {
                 \uFEFF2001:DB8::/32;
                 ;10.8.8.8
                 ::ffff:203.0.113.7""";
-        Files.writeString(list, text.replace("\n", lineEnd.translateEscapes()), Charset.forName(charset));
+        Files.writeString(list, text.replace("\n", lineEnd));
 
         assertThat(read().blocks().map(Cidr::toString))
                 .containsExactly("1.10.16.0/20", "203.0.113.7/32", "2001:db8:0:0:0:0:0:0/32", "203.0.113.7/32");
     }
 
+    @Test
+    void quotesEmptyColumnsAndInvisibleCharactersChangeNoEntry() throws IOException {
+        long seed = 119;
+        Random random = new Random(seed);
+        List<String> forms = List.of(
+                "\"%s\"", "%s,,", "\"%s\",", "%s;;", "%s\t\t", "%s;scraper", ",,\n%s", "\u202a%s\u202c", "%s\u200b");
+        List<Cidr> blocks = IntStream.range(0, 200)
+                .mapToObj(_ -> block(random.nextInt(), 8 + random.nextInt(25)))
+                .toList();
+        Files.write(
+                list,
+                blocks.stream()
+                        .map(block -> forms.get(random.nextInt(forms.size())).formatted(block))
+                        .toList());
+
+        assertThat(read().blocks()).as("seed %d", seed).containsExactlyElementsOf(blocks);
+    }
+
     @ParameterizedTest
-    @CsvSource(delimiter = '|', textBlock = """
+    @ValueSource(strings = {"UTF-16", "UTF-16LE", "x-UTF-16LE-BOM"})
+    void utf16IsRefused(String charset) throws IOException {
+        Files.writeString(list, "# list\r\n192.0.2.1\r\n", Charset.forName(charset));
+
+        assertThat(problem(ConfigReader.readFile(main))).contains("line 1 (expected: a file saved as UTF-8");
+    }
+
+    @Test
+    void aDenyFileThatWasTruncatedGetsAWarning() throws IOException {
+        Files.writeString(list, "# nobody\n");
+        ConfigReader.Valid running = valid(ConfigReader.readFile(main));
+        Files.writeString(list, "");
+
+        assertThat(running.warnings()).isEmpty();
+        assertThat(valid(reread(running)).warnings()).singleElement().asString().contains("it denies nobody");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             example.com          | an IP address or block
-            10.0.0.1 10.0.0.2    | an IP address or block
-            10.0.0.1,10.0.0.2    | an IP address or block
-            10.0.0.1-10.0.0.9    | an IP address or block
+            10.0.0.1 10.0.0.2    | one address or block on each line
+            10.0.0.1,10.0.0.2    | one address or block on each line
+            10.0.0.1;x;10.0.0.2  | one address or block on each line
+            10.0.0.1-10.0.0.9    | one address or block on each line, and a range as blocks
+            10.0.0.0;24          | / before a prefix length
+            10.0.0.0,24          | the address or block alone, with # before other columns
+            deny 10.0.0.1;       | the address or block alone, without nginx's allow or deny
+            IP address           | an IP address or block such as 10.0.0.0/8 or 2001:db8::/32, or # before a title
             010.0.0.1            | an IP address or block
             <html>               | an IP address or block
             10.0.0.1; 10.1.0.0/16 | one address or block on each line

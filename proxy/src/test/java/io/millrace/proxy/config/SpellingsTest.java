@@ -57,6 +57,7 @@ final class SpellingsTest {
             LISTENER | bind: "*:80"                              | bind: 0.0.0.0:80
             LISTENER | bind: 80                                  | bind: 0.0.0.0:80
             LISTENER | bind: ":::80"                             | bind: "[::]:80"
+            LISTENER | bind: 9000 - 9010                         | bind: 0.0.0.0:9000-9010
             LISTENER | bind: LocalHost:80                        | bind: 127.0.0.1:80
             LISTENER | access: { allow: 10.0.0.0/8 }             | access: { allow: [ 10.0.0.0/8 ] }
             LISTENER | access: { allow: "::1", deny: [] }        | access: { allow: [ "::1" ] }
@@ -146,6 +147,15 @@ final class SpellingsTest {
             POOL     | proxy-protocol: true                | off, v1, v2
             POOL     | health-check: { type: command, command: /bin/true -x } | each argument as one item
             LISTENER | bind:80                             | a key needs a space after its colon
+            LISTENER | bind: ":9000:9010"                  | such as :10000-10100
+            LISTENER | bind: 10.0.0.1:9000..9010           | such as :10000-10100
+            LISTENER | bind: 80, 443                       | several values need brackets
+            POOL     | close-on: down, maintenance         | several values need brackets
+            POOL     | close-on: none                      | write [], or leave the key out
+            POOL     | failover: { ramp-step: 2.5% }       | decimals in "2.5%"
+            LISTENER | limits: { head: 65536,5 }           | a comma ends a value
+            LISTENER | access: { deny: blocked.txt }       | write deny-file
+            LISTENER | routes: { match: { path-regex: [.]a } } | an expression with [ ] needs quotes
             LISTENER | max-connections: 010                | without leading zeros
             LISTENER | limits: { head: 1.500 }             | fraction of a byte
             LISTENER | bind: *:80                          | starts with * needs quotes

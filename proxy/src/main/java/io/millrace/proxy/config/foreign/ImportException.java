@@ -1,6 +1,6 @@
 package io.millrace.proxy.config.foreign;
 
-import io.millrace.proxy.config.schema.YamlTree;
+import io.millrace.proxy.config.schema.LookAlikes;
 import org.jspecify.annotations.NullMarked;
 
 /** Input that cannot be imported at all, such as a syntax error. The message never quotes an argument. */
@@ -16,10 +16,10 @@ public final class ImportException extends Exception {
         super(file.name() + ":" + line + ": " + cause(file, line, message));
     }
 
-    /** A no-break space looks right, so it is named before the error that it causes. */
+    /** A no-break space or a typographic quote looks right, so it is named before the error that it causes. */
     private static String cause(SourceFile file, int line, String message) {
-        String space = YamlTree.falseSpaceIn(
+        String lookAlike = LookAlikes.unquotedIn(
                 file.text().lines().skip(Math.max(0, line - 1)).findFirst().orElse(""));
-        return space.isEmpty() ? message : space + "; " + message;
+        return lookAlike.isEmpty() ? message : lookAlike + "; " + message;
     }
 }

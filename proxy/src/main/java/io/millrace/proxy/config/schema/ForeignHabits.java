@@ -39,6 +39,8 @@ final class ForeignHabits {
             listeners : allow|deny : write access: { allow: [ NETWORK ], deny: [ NETWORK ] }
             listeners : forwardfor : leave it out, since Millrace sends X-Forwarded-For by default
             listeners : setrealipfrom : write forwarded: { trusted-proxies: [ NETWORK ] } on the listener
+            listeners.access.allow : .*[.](txt|lst|acl|conf) : write allow-file for a file
+            listeners.access.deny : .*[.](txt|lst|acl|conf) : write deny-file for a file
             listeners.protocol : stream : write tcp or udp
             listeners.protocol : ssl : write https, or tls for other traffic than HTTP
             listeners.protocol : h2|http2|grpc|wss?|websocket : write https or http, which carry HTTP/2, gRPC and WebSocket
@@ -73,6 +75,7 @@ final class ForeignHabits {
             pools.balance : random : write least-request, which takes the less loaded of two random endpoints
             pools.balance : leasttime : write peak-ewma
             pools.balance : staticrr|rr|weighted|wrr : write round-robin, which honours weights
+            pools.close-on : none|off|false|no : write [], or leave the key out
             pools.timeouts : server|read|proxyreadtimeout : write response-head, and stream-idle for pauses in a body
             pools.timeouts : tunnel : write tunnel-idle
             pools.timeouts : queue : write limits: { queue-timeout: TIME }

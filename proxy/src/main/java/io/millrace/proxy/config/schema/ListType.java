@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.snakeyaml.engine.v2.nodes.MappingNode;
 import org.snakeyaml.engine.v2.nodes.Node;
+import org.snakeyaml.engine.v2.nodes.ScalarNode;
 import org.snakeyaml.engine.v2.nodes.SequenceNode;
 
 /**
@@ -28,7 +29,13 @@ public record ListType<T>(String itemName, ValueType<T> item, int min, int max, 
             return List.of();
         }
         if (isSingleItem(node)) {
-            return List.of(new Located<>(item.read(node, path, reading), Spot.of(node, path)));
+            Located<T> single = new Located<>(item.read(node, path, reading), Spot.of(node, path));
+            if (single.value() == null
+                    && node instanceof ScalarNode text
+                    && text.getValue().contains(",")) {
+                reading.advise(single.spot(), "several values need brackets: [ a, b ]");
+            }
+            return List.of(single);
         }
         if (!NodeKind.sequence(node)) {
             reading.refuse(Spot.of(node, path), NodeKind.wrong(node, expected()));

@@ -63,7 +63,7 @@ public final class Portions {
     private static int percent(String text, int min, int max, String expected) throws Refused {
         Matcher matcher = PERCENT.matcher(text);
         if (!matcher.matches()) {
-            throw new Refused("not a share", expected);
+            throw new Refused(FINE_PERCENT.matcher(text).matches() ? "decimals in" : "not a share", expected);
         }
         return (int) Scalars.inRange(Integer.parseInt(matcher.group(1)), min, max, expected);
     }

@@ -16,12 +16,14 @@ final class QuotingHints {
 
     private static final int MAX_LINE = 4096;
     private static final List<Hint> HINTS = List.of(
+            new Hint("^\\s*```", "delete this line, which is Markdown"),
             new Hint("(^|[\\s,\\[])\\[[0-9A-Fa-f]*:[0-9A-Fa-f:.]*]:", "an IPv6 address needs quotes: \"[::1]:8080\""),
             new Hint(
                     "[\\s,\\[]\\*([:.\\s,]|$)", "a value that starts with * needs quotes: \"*:80\", \"*.example.com\""),
             new Hint("[\\s,\\[][^\\s\"',\\[]*\\$\\{", "a variable inside [ ] or { } needs quotes: \"${PORT}\""),
             new Hint("([\\s,]|\\s\\[):[0-9:]", "a value that starts with : needs quotes: \":80\", \"::1\""),
             new Hint("\\[[^\"'{]*[./*]\\{", "a pattern with { } inside [ ] needs quotes: \"sites/*.{yaml,yml}\""),
+            new Hint("regex: [^\\s\"']*\\[", "an expression with [ ] needs quotes: '[.]css$'"),
             new Hint(":\\s+%", "a value that starts with % needs quotes: '%{client}'"),
             new Hint("^[\\s-]*+[a-z-]++:[^\\s]", "a key needs a space after its colon"));
 

@@ -256,6 +256,10 @@ public final class Reading {
         if (untrusted) {
             return node.getValue();
         }
+        String lookAlike = node.isPlain() ? LookAlikes.unlikelyIn(node.getValue()) : "";
+        if (!lookAlike.isEmpty()) {
+            warn(Spot.of(node, path), lookAlike + "; it is part of the value, so quote the value if that is meant");
+        }
         try {
             String text = variables.expand(node.getValue(), scope);
             if (!text.equals(node.getValue())) {
@@ -357,6 +361,15 @@ public final class Reading {
             refuse(spot, refused.messageAt(spot.path(), value));
         } else {
             leftOut++;
+        }
+    }
+
+    /** Adds advice to the problem that was just reported at a spot, if there is one. */
+    void advise(Spot spot, String advice) {
+        ConfigProblem last = problems.isEmpty() ? null : problems.getLast();
+        if (last != null && last.equals(origin(spot).problem(last.message()))) {
+            problems.removeLast();
+            refuse(spot, last.message() + "; " + advice);
         }
     }
 

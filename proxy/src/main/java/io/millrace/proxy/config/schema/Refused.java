@@ -51,8 +51,19 @@ public final class Refused extends Exception {
     /** The message for {@code value} at a path of the file. Advice for a known habit replaces the nearest word. */
     String messageAt(String path, String value) {
         // A duplicate is a valid word.
-        String advice = shown && !problem.startsWith("duplicate") ? ForeignHabits.advice(path, value, expected) : null;
+        String advice = shown && !problem.startsWith("duplicate") ? adviceOrNull(path, value) : null;
         return advice == null ? message(value) : new Refused(problem, expected).message(value) + "; " + advice;
+    }
+
+    private String adviceOrNull(String path, String value) {
+        String lookAlike = LookAlikes.punctuationIn(value);
+        if (!lookAlike.isEmpty()) {
+            return lookAlike;
+        }
+        if (problem.equals("unknown key") && value.matches("[0-9]+[A-Za-z%]{0,3}")) {
+            return "inside { }, a comma ends a value, so write numbers as 1000 and 1.5";
+        }
+        return ForeignHabits.advice(path, value, expected);
     }
 
     /** A user's text in quotes, shortened and printable. */

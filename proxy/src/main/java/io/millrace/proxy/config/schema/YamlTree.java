@@ -2,7 +2,6 @@ package io.millrace.proxy.config.schema;
 
 import java.io.IOException;
 import java.io.StringReader;
-import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -29,13 +28,6 @@ public final class YamlTree {
 
     /** The library copies what it holds of a long word each time it reads on, so it had better read much at a time. */
     private static final int READ_CHARACTERS = 64 * 1024;
-
-    /** Characters that look like a space or like nothing, but are text to YAML. */
-    private static final String FALSE_SPACES =
-            "\\xA0\\xAD\\x{2000}-\\x{200F}\\x{202F}\\x{205F}\\x{2060}\\x{3000}\\x{FEFF}";
-
-    private static final Pattern UNQUOTED_FALSE_SPACE = Pattern.compile(
-            "(?md)^(?:[^#\"'\\n" + FALSE_SPACES + "]++|\"[^\"\\n]*+\"|'[^'\\n]*+')*+[" + FALSE_SPACES + "]");
 
     private static final QuickJsonSchema SCHEMA = new QuickJsonSchema();
 
@@ -69,9 +61,12 @@ public final class YamlTree {
             reading.refuse(tooMuch.mark, tooMuch.getMessage());
         } catch (MarkedYamlEngineException malformed) {
             Mark mark = malformed.getProblemMark().or(malformed::getContextMark).orElseGet(() -> markOf(text, 0));
-            // If false spaces alone break the syntax, the parser's message would only point at an innocent line.
-            if (!refuseFalseSpace(text, reading) || !isYamlWithoutFalseSpaces(text)) {
+            // If look-alikes alone break the syntax, the parser's message would only point at an innocent line.
+            if (LookAlikes.unquotedIn(text).isEmpty() || !isYaml(LookAlikes.replaced(text))) {
+                refuseFalseSpace(text, reading);
                 reading.refuse(mark, malformed(malformed, mark, text));
+            } else if (!refuseFalseSpace(text, reading)) {
+                refuseFirst(LookAlikes.UNQUOTED, text, reading);
             }
         } catch (ReaderException character) {
             reading.refuse(markOf(text, character.getPosition()), notText(character.getCodePoint()));
@@ -166,6 +161,9 @@ public final class YamlTree {
                     .map(start -> QuotingHints.forLine(lineAt(start, text)))
                     .orElse("");
         }
+        if (hint.isEmpty() && malformed.getProblem().endsWith(" start>'")) {
+            hint = " (this line is not indented like those of its level above it)";
+        }
         return "not YAML: " + Refused.printable(context(malformed) + malformed.getProblem()) + hint;
     }
 
@@ -178,32 +176,22 @@ public final class YamlTree {
      * copied from web pages has them, and they look right.
      */
     public static boolean refuseFalseSpace(String text, Reading reading) {
-        Matcher found = UNQUOTED_FALSE_SPACE.matcher(text);
+        return refuseFirst(LookAlikes.UNQUOTED_SPACE, text, reading);
+    }
+
+    private static boolean refuseFirst(Pattern lookAlike, String text, Reading reading) {
+        Matcher found = lookAlike.matcher(text);
         if (!found.find()) {
             return false;
         }
-        reading.refuse(markOf(text, text.codePointCount(0, found.end() - 1)), falseSpace(text.charAt(found.end() - 1)));
+        int at = found.end() - 1;
+        reading.refuse(markOf(text, text.codePointCount(0, at)), LookAlikes.describe(text.charAt(at)));
         return true;
     }
 
-    /** Names the first such character of a line; "" if it has none. */
-    public static String falseSpaceIn(String line) {
-        Matcher found = UNQUOTED_FALSE_SPACE.matcher(line);
-        return found.find() ? falseSpace(line.charAt(found.end() - 1)) : "";
-    }
-
-    private static String falseSpace(int character) {
-        return "%s U+%04X (expected: %s)"
-                .formatted(
-                        Character.getName(character).toLowerCase(Locale.ROOT),
-                        character,
-                        Character.isSpaceChar(character) ? "an ordinary space" : "no invisible character");
-    }
-
-    private static boolean isYamlWithoutFalseSpaces(String text) {
-        String plain = text.replaceAll("\\p{Zs}", " ").replaceAll("\\p{Cf}", "");
+    private static boolean isYaml(String text) {
         try {
-            parser(plain, settings("", plain), new ParseBudget()).forEachRemaining(event -> {});
+            parser(text, settings("", text), new ParseBudget()).forEachRemaining(event -> {});
             return true;
         } catch (TooMuch | YamlEngineException malformed) {
             return false;

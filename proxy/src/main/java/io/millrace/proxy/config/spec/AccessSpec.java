@@ -69,6 +69,14 @@ public final class AccessSpec {
                             + ": no address, so every client would be denied (expected: at least one, or an allow list"
                             + " beside it)");
         }
+        AccessFile denied = access.value().of(DENY_FILE);
+        if (denied != null && denied.bytes().length == 0) {
+            reading.warn(
+                    access.value().located(DENY_FILE).spot(),
+                    Refused.printable(denied.path().toString())
+                            + ": empty, as after a failed download, so it denies nobody (expected: addresses, or a"
+                            + " comment if none is meant)");
+        }
         List<Located<Cidr>> blocks =
                 new ArrayList<>(CrossChecks.present(access.value().items(ALLOW)));
         blocks.addAll(CrossChecks.present(access.value().items(DENY)));

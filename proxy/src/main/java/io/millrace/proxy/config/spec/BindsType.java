@@ -34,7 +34,12 @@ final class BindsType implements ValueType<List<Located<InetSocketAddress>>> {
 
     private static final int MAX_BINDS = 64;
     private static final int MAX_PORTS = 131_072;
-    private static final Pattern RANGE = Pattern.compile("(" + Addresses.BIND_FORM + ")-([0-9]{1,5})");
+    private static final Pattern RANGE = Pattern.compile("(" + Addresses.BIND_FORM + ") ?- ?([0-9]{1,5})");
+
+    /** As iptables and others write a range. */
+    private static final Pattern OTHER_RANGE = Pattern.compile("(?:[^:]*:|\\[.*]:)?[0-9]+(?:\\.\\.|-?:)[0-9]+");
+
+    private static final String RANGE_EXPECTED = "two ports of 1..65535, the lower first, such as :10000-10100";
     private static final ScalarType<InetSocketAddress> ADDRESS = UnixSocketSpec.orUnix(Addresses.bind());
     private static final ListType<Bind> WRITTEN = new ListType<>(
             "addresses",
@@ -48,6 +53,9 @@ final class BindsType implements ValueType<List<Located<InetSocketAddress>>> {
             true);
 
     private static Bind parse(String text) throws Refused {
+        if (OTHER_RANGE.matcher(text).matches()) {
+            throw new Refused("not a port range", RANGE_EXPECTED);
+        }
         Matcher range = RANGE.matcher(text);
         if (!range.matches()) {
             return new Bind(ADDRESS.parse().value(text), 1);
@@ -55,7 +63,7 @@ final class BindsType implements ValueType<List<Located<InetSocketAddress>>> {
         InetSocketAddress first = ADDRESS.parse().value(range.group(1));
         int last = Integer.parseInt(range.group(2));
         if (first.getPort() == 0 || last < first.getPort() || last > 65_535) {
-            throw new Refused("not a port range", "two ports of 1..65535, the lower first, such as :10000-10100");
+            throw new Refused("not a port range", RANGE_EXPECTED);
         }
         return new Bind(first, last - first.getPort() + 1);
     }

@@ -9,8 +9,8 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An {@code allow-file} or {@code deny-file} as it was read: one address or block a line, with comments after
- * {@code #} or {@code ;}. Two are equal if they have the same path and content.
+ * An {@code allow-file} or {@code deny-file} as it was read: UTF-8 text with an {@link AddressLine} on each line.
+ * Two are equal if they have the same path and content.
  *
  * <p>Threading: immutable.
  */
@@ -35,40 +35,22 @@ public final class AccessFile {
 
     /** The entries in their order, parsed again. */
     public Stream<Cidr> blocks() {
-        // Windows PowerShell redirects into UTF-16. No UTF-8 text has a byte of its byte order mark.
-        boolean utf16 = bytes.length > 0 && (bytes[0] & 0xfe) == 0xfe;
         int[] number = {0};
-        return new String(bytes, utf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8)
+        return new String(bytes, StandardCharsets.UTF_8)
                 .lines()
                 .map(line -> block(line, ++number[0]))
                 .filter(Objects::nonNull);
     }
 
     private @Nullable Cidr block(String line, int number) {
-        // Files that were concatenated have byte order marks within.
-        String text = before('#', line).replace('\uFEFF', ' ').replace('\u00a0', ' ');
-        String entry = before(';', text).strip();
-        if (entry.isEmpty()) {
-            return null;
-        }
         try {
-            String comment = text.substring(text.indexOf(';') + 1);
-            if (comment.length() < text.length()
-                    && IpLiteral.parseOrNull(before('/', before(';', comment)).strip()) != null) {
-                throw new IllegalArgumentException("one address or block on each line");
-            }
-            return Cidr.parse(entry);
+            return AddressLine.parse(line);
         } catch (IllegalArgumentException wrong) {
             // A file that does not begin with an address may be the wrong one, with secrets. Readers see this message.
-            String shown = size == 0 ? "" : ": " + Refused.quoted(text.strip());
+            String shown = size == 0 ? "" : ": " + Refused.quoted(line.split("#", 2)[0].strip());
             throw new IllegalArgumentException(
                     "line " + number + shown + " (expected: " + wrong.getMessage() + ")", wrong);
         }
-    }
-
-    private static String before(char end, String text) {
-        int at = text.indexOf(end);
-        return at < 0 ? text : text.substring(0, at);
     }
 
     /** Absolute. */

@@ -23,6 +23,11 @@ public final class LogTargetType implements ValueType<LogTarget> {
     private static final int MAX_SOCKET_PATH_BYTES = 107;
     private static final String EXPECTED =
             "the path of a file, stdout, syslog+unix:///PATH, syslog+udp://HOST:PORT or syslog+tcp://HOST:PORT";
+
+    /** How other programs name a destination that is no file. */
+    private static final Pattern NO_FILE =
+            Pattern.compile("(?i)std(?:out|err)|syslog|journald?|/dev/log|(?:syslog|unix|udp|tcp):.*");
+
     private static final FileType FILE = new FileType();
 
     @Override
@@ -38,6 +43,11 @@ public final class LogTargetType implements ValueType<LogTarget> {
         }
         if (text.startsWith(SCHEME) || text.contains("://")) {
             return syslogOrNull(text, written, Spot.of(node, path), reading);
+        }
+        if (NO_FILE.matcher(text).matches()) {
+            reading.warn(
+                    Spot.of(node, path),
+                    Refused.quoted(written) + " is taken for the name of a file (expected: " + EXPECTED + ")");
         }
         FileRef file = FILE.read(node, path, reading);
         return file == null ? null : new LogTarget.ToFile(file);

@@ -3,6 +3,8 @@ package io.millrace.proxy.feature.bans;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import io.millrace.healthcheck.pool.AdminOverride.Origin;
 import io.millrace.proxy.config.OverrideScope;
+import io.millrace.proxy.config.schema.LookAlikes;
+import io.millrace.proxy.config.schema.Refused;
 import io.millrace.proxy.control.NodeContext;
 import io.millrace.proxy.control.admin.Answer;
 import io.millrace.proxy.control.admin.Call;
@@ -157,10 +159,14 @@ final class BanRoutes {
     }
 
     private static Block block(@Nullable String address) throws Problem {
+        String text = Objects.requireNonNullElse(address, "");
         try {
-            return Block.parse(Objects.requireNonNullElse(address, ""));
+            // A script that reads a list from Windows passes on the CR of each line.
+            return Block.parse(LookAlikes.replaced(text).strip());
         } catch (IllegalArgumentException expected) {
-            throw new Problem(HttpResponseStatus.BAD_REQUEST, "address (expected: " + expected.getMessage() + ")");
+            throw new Problem(
+                    HttpResponseStatus.BAD_REQUEST,
+                    "address " + Refused.quoted(text) + " (expected: " + expected.getMessage() + ")");
         }
     }
 

@@ -1,6 +1,7 @@
 package io.millrace.proxy.feature.importer;
 
 import io.millrace.proxy.config.foreign.SourceFile;
+import io.millrace.proxy.config.schema.LookAlikes;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
@@ -28,7 +29,7 @@ public enum SourceSyntax {
         List<String> lines = file.text()
                 .lines()
                 .map(line -> line.substring(0, Math.min(line.length(), MAX_LINE_LENGTH)))
-                .map(line -> line.split("#", 2)[0].strip())
+                .map(line -> LookAlikes.replaced(line.split("#", 2)[0]).strip())
                 .filter(line -> !line.isEmpty())
                 .limit(10_000)
                 .toList();

@@ -73,6 +73,15 @@ final class ForeignHabitsTest {
                 .endsWith("write state: maintenance");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"/dev/log", "syslog", "STDOUT", "stderr", "unix:/dev/log", "syslog:server=10.0.0.1"})
+    void inALogDestinationAreWarnedOf(String to) {
+        assertThat(warnings(file(Place.LISTENER, "access-log: { to: '" + to + "' }")))
+                .singleElement()
+                .asString()
+                .contains("is taken for the name of a file", "syslog+unix:///PATH");
+    }
+
     @Test
     void areListedForKeysThatExist() {
         String reference = ReferenceTable.markdown().replace("[]", "");

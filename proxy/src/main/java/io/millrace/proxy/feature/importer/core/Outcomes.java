@@ -2,7 +2,7 @@ package io.millrace.proxy.feature.importer.core;
 
 import io.millrace.proxy.config.foreign.Directive;
 import io.millrace.proxy.config.foreign.SourceFile;
-import io.millrace.proxy.config.schema.YamlTree;
+import io.millrace.proxy.config.schema.LookAlikes;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumMap;
@@ -51,20 +51,25 @@ final class Outcomes {
 
     void add(Directive directive, Outcome outcome, String text) {
         verdicts.computeIfAbsent(original(directive), key -> new LinkedHashSet<>())
-                .add(new Verdict(outcome, outcome.compareTo(Outcome.REFUSED) < 0 ? text : cause(directive, text)));
+                .add(new Verdict(outcome, text));
         if (!text.isEmpty()) {
             stated.add(directive);
         }
     }
 
-    /** A no-break space looks right, so it is named in place of the refusal that it causes. */
-    private String cause(Directive directive, String text) {
+    /** Names a character that looks like another, and so changes the directive unnoticed; "" if there is none. */
+    private String damage(Directive directive) {
+        String text = directive.text();
+        if (text.contains("\ufffd")) {
+            return "a byte that is not UTF-8 (expected: a file saved as UTF-8)";
+        }
+        // The parser gives a keyword that it cannot show the name "line".
+        if (LookAlikes.in(text).isEmpty() && !directive.name().equals("line")) {
+            return "";
+        }
         List<String> all = lines.computeIfAbsent(
                 directive.file(), file -> List.of(file.text().split("\n", -1)));
-        String space = text.isEmpty() || directive.line() > all.size()
-                ? ""
-                : YamlTree.falseSpaceIn(all.get(directive.line() - 1));
-        return space.isEmpty() ? text : space + (text.equals(UNKNOWN) ? "" : "; " + text);
+        return directive.line() > all.size() ? "" : LookAlikes.unquotedIn(all.get(directive.line() - 1));
     }
 
     void expect(Directive directive) {
@@ -163,7 +168,12 @@ final class Outcomes {
         if (!all.add(directive)) {
             return;
         }
-        if (!has(directive)) {
+        boolean isIgnored = (has(directive) ? worst(directive) : inherited) == Outcome.IGNORED;
+        String damage = isIgnored ? "" : damage(directive);
+        if (!damage.isEmpty()) {
+            // Other findings about the directive would only be its effects.
+            verdicts.put(directive, new LinkedHashSet<>(Set.of(new Verdict(Outcome.REFUSED_GUARD, damage))));
+        } else if (!has(directive)) {
             add(directive, inherited == null ? Outcome.REFUSED_GUARD : inherited, inherited == null ? UNKNOWN : "");
         }
         Outcome own = worst(directive);
