@@ -6,7 +6,6 @@ listeners:
     tls:
       certificates:
         - { certificate: certs/grpc.pem, key: certs/grpc.key }
-    underscore-names: allow                  # keep metadata with _ in its name; the default drops it
     routes:
       - match: { path: /shop.Cart }          # matches all methods of this service
         pool: cart
@@ -16,7 +15,6 @@ listeners:
     bind: 10.0.0.9:50051
     protocol: http
     http2: { enabled: on }                   # h2c with prior knowledge, as gRPC clients use
-    underscore-names: allow
     routes:
       - match: { path: /shop.Cart }
         pool: cart
