@@ -69,7 +69,7 @@ def load_records_if_changed(records: str, hosts: Path, dnsmasq: int) -> None:
 @functools.lru_cache(maxsize=1)
 def load_rules_if_changed(rules: str) -> None:
     tables = (
-        f"*nat\n{rules}-A POSTROUTING -j MASQUERADE\nCOMMIT\n"
+        f"*nat\n{rules}-A POSTROUTING ! -s 203.0.113.0/24 -j MASQUERADE\nCOMMIT\n"
         "*filter\n-A FORWARD -d 10.200.0.0/16 -p tcp -j REJECT --reject-with tcp-reset\nCOMMIT\n"
     )
     subprocess.run(["nsenter", "--net=/run/netns/cloud", "iptables-restore"], input=tables, text=True, check=True)

@@ -2,6 +2,7 @@
 {{- $scheme := ternary "HTTP" "HTTPS" (has (dig "admin" "tls" false (.Values.config | default dict)) (list false "off")) -}}
 {{- $image := printf "%s:%s" $repository (.Values.image.tag | default .Chart.AppVersion) -}}
 {{- $hostPorts := .Values.hostPorts | default dict -}}
+{{- $secret := .Values.existingSecret | default (include "millrace.name" .) -}}
 {{- $user := .Values.userId | default 10001 -}}
 apiVersion: apps/v1
 kind: Deployment
@@ -62,11 +63,16 @@ spec:
             - { name: POD_NAME, valueFrom: { fieldRef: { fieldPath: metadata.name } } }
             - { name: POD_IP, valueFrom: { fieldRef: { fieldPath: status.podIP } } }
             - { name: MILLRACE_JVM_OPTS, value: {{ cat (include "millrace.memoryOptions" .) .Values.jvmOptions | trim | toJson }} }
+            {{- $names := list }}
             {{- range .Values.env }}
             {{- if eq .name "MILLRACE_JVM_OPTS" }}
               {{- fail "env cannot have MILLRACE_JVM_OPTS: set jvmOptions" }}
             {{- end }}
+            {{- $names = append $names .name }}
             - {{ toJson . }}
+            {{- end }}
+            {{- if not (has "MILLRACE_TOKEN" $names) }}
+            - { name: MILLRACE_TOKEN, valueFrom: { secretKeyRef: { name: {{ quote $secret }}, key: ctl-token, optional: true } } }
             {{- end }}
           ports:
             - { name: http, containerPort: 80 {{- with $hostPorts.http }}, hostPort: {{ . }}{{ end }} }
@@ -99,7 +105,7 @@ spec:
             {{- end }}
       volumes:
         - { name: config, configMap: { name: {{ include "millrace.configName" . | quote }} } }
-        - { name: secrets, secret: { secretName: {{ .Values.existingSecret | default (include "millrace.name" .) | quote }}, defaultMode: 0440 } }
+        - { name: secrets, secret: { secretName: {{ quote $secret }}, defaultMode: 0440 } }
         - { name: state, emptyDir: {} }
         {{- range .Values.volumes }}
         - {{ toJson . }}

@@ -37,7 +37,8 @@ public final class Terminal implements AutoCloseable {
                     + "(?:\\s*```text\n(?<output>.*?)```)?",
             Pattern.DOTALL);
     private static final Pattern ONLY_READS = Pattern.compile(
-            "(sudo )?(curl|kubectl (-n \\S+ )?get|openssl s_client|millrace ctl (status|endpoints|certificates))\\b");
+            "(sudo )?(curl|kubectl (-n \\S+ )?get|openssl s_client|millrace ctl (status|endpoints|certificates))\\b"
+                    + "|kubectl -n \\S+ exec \\S+ -- millrace ctl (status|endpoints|cluster|bans)\\b");
     private static final Pattern EXIT = Pattern.compile("exit code (\\d+)\n\\z");
 
     /** Paces the repeats, which would otherwise take the CPU from a node that is starting. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.proxy.lab.MillraceProgram;
 import io.millrace.proxy.lab.Shell;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -50,6 +51,32 @@ class ChartIT {
         assertThat(config(objects).at("/kubernetes/pool-defaults/overload").asString())
                 .isEqualTo("on");
         check(objects, "10.0.0.1");
+    }
+
+    @Test
+    void commandsInAPodGetTheAdminToken() throws Exception {
+        Map<String, JsonNode> objects = render("");
+        JsonNode variable = Manifests.find(objects.get("Deployment/edge").findValue("env"), "/name", "MILLRACE_TOKEN");
+        JsonNode secret = objects.get(
+                "Secret/" + variable.findValue("secretKeyRef").get("name").asString());
+
+        assertThat(decode(secret.at("/data/tokens")))
+                .isEqualTo(
+                        "admin %s\n",
+                        decode(secret.get("data").get(variable.findValue("key").asString())));
+    }
+
+    @Test
+    void theOperatorsTokenReplacesThatOfTheSecret() throws Exception {
+        assertThat(render("env: [ { name: MILLRACE_TOKEN, value: own } ]")
+                        .get("Deployment/edge")
+                        .findValue("env")
+                        .findValuesAsString("name"))
+                .containsOnlyOnce("MILLRACE_TOKEN");
+    }
+
+    private static String decode(JsonNode base64) {
+        return new String(base64.binaryValue(), StandardCharsets.UTF_8);
     }
 
     @Test

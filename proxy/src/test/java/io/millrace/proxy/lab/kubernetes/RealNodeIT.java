@@ -22,8 +22,6 @@ class RealNodeIT {
     private static final String INGRESSES = "/apis/networking.k8s.io/v1/namespaces/shop/ingresses";
     private static final String GATEWAY_HOST = "gateway.test";
     private static final int CONNECTIONS_TO_REACH_BOTH_PODS = 20;
-    /** The last release requests a whole CPU for each pod, which leaves the node no room for a rollout. */
-    private static final String SMALLER_REQUEST = "resources: { requests: { cpu: 500m } }";
 
     private static final FutureTask<RealNode> NODE = new FutureTask<>(RealNodeIT::prepare);
 
@@ -61,7 +59,7 @@ class RealNodeIT {
 
     @Test
     void anUpgradeFromTheLastReleaseAndItsRollbackKeepAddressesAndLoseNoRequest() throws Exception {
-        install(RealNode.releasedChart(), SMALLER_REQUEST);
+        install(RealNode.releasedChart(), "");
         List<Client> gateways = List.of(addGateway("first", 80));
 
         underLoad(gateways, () -> node.helm("upgrade", Helm.CHART, ""));
@@ -74,7 +72,7 @@ class RealNodeIT {
     /** Helm then renders the new templates without the defaults of new values. */
     @Test
     void anUpgradeThatReusesTheValuesOfTheLastReleaseServesASecondGateway() throws Exception {
-        install(RealNode.releasedChart(), SMALLER_REQUEST);
+        install(RealNode.releasedChart(), "");
         Client first = addGateway("first", 80);
 
         underLoad(List.of(first), () -> node.helm("upgrade --reuse-values", Helm.CHART, ""));
