@@ -195,11 +195,9 @@ class ChartTasksIT {
 
     /** Each request has its own connection. */
     private List<String> curl(String options) {
-        return terminal.run(
-                        "curl -s %s --connect-to \"::$address:\" -H 'Connection: close' --http1.1 'https://%s/?[1-%d]' || :"
-                                .formatted(options, HOST, REQUESTS_TO_REACH_BOTH_PODS))
-                .lines()
-                .toList();
+        String command = "curl -s %s --connect-to \"::$address:\" -H 'Connection: close' --http1.1 'https://%s/?[1-%d]'"
+                .formatted(options, HOST, REQUESTS_TO_REACH_BOTH_PODS);
+        return terminal.run(command + " || :").lines().toList();
     }
 
     private static String task(String heading) throws IOException {
