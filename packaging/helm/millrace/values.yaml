@@ -42,7 +42,7 @@ gatewayServices:
   requestAddresses: true       # ask the load balancer for a Gateway's spec.addresses
   skipAnnotations: []          # unknown service.annotations that the copies can do without
 
-# A Secret with the keys tokens, ctl-token, cookie-secrets, ca.crt, tls.crt and tls.key. Default: a generated one.
+# A Secret with the keys tokens, cookie-secrets, ca.crt, tls.crt and tls.key. Default: a generated one.
 existingSecret: ""
 
 shutdown:

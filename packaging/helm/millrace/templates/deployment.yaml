@@ -2,7 +2,6 @@
 {{- $scheme := ternary "HTTP" "HTTPS" (has (dig "admin" "tls" false (.Values.config | default dict)) (list false "off")) -}}
 {{- $image := printf "%s:%s" $repository (.Values.image.tag | default .Chart.AppVersion) -}}
 {{- $hostPorts := .Values.hostPorts | default dict -}}
-{{- $secret := .Values.existingSecret | default (include "millrace.name" .) -}}
 {{- $user := .Values.userId | default 10001 -}}
 apiVersion: apps/v1
 kind: Deployment
@@ -71,8 +70,8 @@ spec:
             {{- $names = append $names .name }}
             - {{ toJson . }}
             {{- end }}
-            {{- if not (has "MILLRACE_TOKEN" $names) }}
-            - { name: MILLRACE_TOKEN, valueFrom: { secretKeyRef: { name: {{ quote $secret }}, key: ctl-token, optional: true } } }
+            {{- if not (has "MILLRACE_TOKEN_FILE" $names) }}
+            - { name: MILLRACE_TOKEN_FILE, value: /var/run/secrets/millrace/tokens }
             {{- end }}
           ports:
             - { name: http, containerPort: 80 {{- with $hostPorts.http }}, hostPort: {{ . }}{{ end }} }
@@ -105,7 +104,7 @@ spec:
             {{- end }}
       volumes:
         - { name: config, configMap: { name: {{ include "millrace.configName" . | quote }} } }
-        - { name: secrets, secret: { secretName: {{ quote $secret }}, defaultMode: 0440 } }
+        - { name: secrets, secret: { secretName: {{ .Values.existingSecret | default (include "millrace.name" .) | quote }}, defaultMode: 0440 } }
         - { name: state, emptyDir: {} }
         {{- range .Values.volumes }}
         - {{ toJson . }}

@@ -6,19 +6,17 @@
 apiVersion: v1
 kind: Secret
 metadata: {{- include "millrace.metadata" . | nindent 2 }}
-{{- $data := $stored.data | default dict }}
-{{- if not $data }}
+data:
+{{- if $stored.data }}
+  {{- toYaml $stored.data | nindent 2 }}
+{{- else }}
   {{- /* One certificate for all pods: its CA makes a member, not its name. The CA's key is not kept. */}}
   {{- $ca := genCAWithKey "millrace-cluster" 3650 (genPrivateKey "ecdsa") }}
   {{- $member := genSignedCertWithKey "millrace" nil nil 3650 $ca (genPrivateKey "ecdsa") }}
-  {{- $data = dict
-        "ca.crt" (b64enc $ca.Cert)
-        "tls.crt" (b64enc $member.Cert)
-        "tls.key" (b64enc $member.Key)
-        "tokens" (printf "admin %s\n" (randAlphaNum 48) | b64enc)
-        "cookie-secrets" (printf "%s\n" (randAlphaNum 48) | b64enc) }}
+  ca.crt: {{ b64enc $ca.Cert }}
+  tls.crt: {{ b64enc $member.Cert }}
+  tls.key: {{ b64enc $member.Key }}
+  tokens: {{ printf "admin %s\n" (randAlphaNum 48) | b64enc }}
+  cookie-secrets: {{ printf "%s\n" (randAlphaNum 48) | b64enc }}
 {{- end }}
-{{- /* Unless the Secret has a ctl-token, it is the last word of the first line that is no comment. */}}
-{{- $token := get $data "tokens" | b64dec | regexFind `(?m)^\s*[^#\s].*` | trim | regexFind `\S+$` }}
-data: {{- merge $data (dict "ctl-token" (b64enc $token)) | toYaml | nindent 2 }}
 {{- end }}

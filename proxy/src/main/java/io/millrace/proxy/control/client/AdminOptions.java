@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import javax.net.ssl.SSLContext;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ScopeType;
@@ -14,6 +15,7 @@ import picocli.CommandLine.ScopeType;
 public final class AdminOptions {
 
     private static final String TOKEN = "MILLRACE_TOKEN";
+    private static final String TOKEN_FILE = "MILLRACE_TOKEN_FILE";
 
     @Option(
             names = "--address",
@@ -27,7 +29,8 @@ public final class AdminOptions {
             names = "--token-file",
             paramLabel = "FILE",
             scope = ScopeType.INHERIT,
-            description = "File that contains your bearer token (default: the token in " + TOKEN + ").")
+            description = "File that contains your bearer token (default: the token in " + TOKEN
+                    + ", else the file that " + TOKEN_FILE + " names).")
     private Path tokenFile;
 
     @Option(
@@ -56,7 +59,7 @@ public final class AdminOptions {
         if (certificate == null && key != null) {
             throw CommandFailure.misused("--key needs --certificate");
         }
-        return new AdminClient(uri(), tokenOrNull(), tlsOrNull());
+        return new AdminClient(uri(), tokenOrNull(System.getenv()), tlsOrNull());
     }
 
     private URI uri() throws CommandFailure {
@@ -73,16 +76,25 @@ public final class AdminOptions {
                 "--address: \"" + address + "\"" + HostNames.hint(full) + " (expected: such as http://127.0.0.1:9900)");
     }
 
-    private String tokenOrNull() throws CommandFailure {
-        String token = tokenFile == null ? System.getenv(TOKEN) : lastWord(tokenFile);
-        if (token != null && !token.matches("[\\x21-\\x7e]+")) {
-            throw CommandFailure.misused((tokenFile == null ? TOKEN : tokenFile) + ": no token (expected: one word)");
+    String tokenOrNull(Map<String, String> environment) throws CommandFailure {
+        if (tokenFile != null) {
+            return lastWord(tokenFile, "--token-file");
+        }
+        if (environment.containsKey(TOKEN)) {
+            return oneWord(environment.get(TOKEN), TOKEN);
+        }
+        return environment.containsKey(TOKEN_FILE) ? lastWord(Path.of(environment.get(TOKEN_FILE)), TOKEN_FILE) : null;
+    }
+
+    private static String oneWord(String token, String source) throws CommandFailure {
+        if (!token.matches("[\\x21-\\x7e]+")) {
+            throw CommandFailure.misused(source + ": no token (expected: one word)");
         }
         return token;
     }
 
     /** The token of a file that has nothing else, or of the first line of a node's own file of tokens. */
-    private static String lastWord(Path file) throws CommandFailure {
+    private static String lastWord(Path file, String namedBy) throws CommandFailure {
         try {
             String line = Files.readString(file)
                     .lines()
@@ -90,9 +102,9 @@ public final class AdminOptions {
                     .filter(each -> !each.isEmpty() && each.charAt(0) != '#')
                     .findFirst()
                     .orElse("");
-            return line.replaceFirst(".*\\s", "");
+            return oneWord(line.replaceFirst(".*\\s", ""), file.toString());
         } catch (IOException unreadable) {
-            throw CommandFailure.misused("--token-file: cannot be read: " + unreadable.getMessage());
+            throw CommandFailure.misused(namedBy + ": cannot be read: " + unreadable.getMessage());
         }
     }
 

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.proxy.lab.MillraceProgram;
 import io.millrace.proxy.lab.Shell;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -54,29 +53,24 @@ class ChartIT {
     }
 
     @Test
-    void commandsInAPodGetTheAdminToken() throws Exception {
+    void commandsInAPodReadTheTokensOfTheNode() throws Exception {
         Map<String, JsonNode> objects = render("");
-        JsonNode variable = Manifests.find(objects.get("Deployment/edge").findValue("env"), "/name", "MILLRACE_TOKEN");
-        JsonNode secret = objects.get(
-                "Secret/" + variable.findValue("secretKeyRef").get("name").asString());
+        JsonNode variables = objects.get("Deployment/edge").findValue("env");
 
-        assertThat(decode(secret.at("/data/tokens")))
-                .isEqualTo(
-                        "admin %s\n",
-                        decode(secret.get("data").get(variable.findValue("key").asString())));
+        assertThat(Manifests.find(variables, "/name", "MILLRACE_TOKEN_FILE")
+                        .get("value")
+                        .asString())
+                .isEqualTo(config(objects).at("/admin/token-file").asString());
     }
 
     @Test
-    void theOperatorsTokenReplacesThatOfTheSecret() throws Exception {
-        assertThat(render("env: [ { name: MILLRACE_TOKEN, value: own } ]")
-                        .get("Deployment/edge")
-                        .findValue("env")
-                        .findValuesAsString("name"))
-                .containsOnlyOnce("MILLRACE_TOKEN");
-    }
+    void theOperatorsTokenFileReplacesThatOfTheChart() throws Exception {
+        JsonNode variables = render("env: [ { name: MILLRACE_TOKEN_FILE, value: /own } ]")
+                .get("Deployment/edge")
+                .findValue("env");
 
-    private static String decode(JsonNode base64) {
-        return new String(base64.binaryValue(), StandardCharsets.UTF_8);
+        assertThat(variables.findValuesAsString("name")).containsOnlyOnce("MILLRACE_TOKEN_FILE");
+        assertThat(variables.findValuesAsString("value")).contains("/own");
     }
 
     @Test

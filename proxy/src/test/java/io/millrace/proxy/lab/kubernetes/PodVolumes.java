@@ -31,7 +31,8 @@ record PodVolumes(ApiServer api, JsonNode pod) {
                     .forEachEntry((key, value) -> files.put(key, value.asString()));
         } else if (source.has("secret")) {
             data("secrets", source.at("/secret/secretName"))
-                    .forEachEntry((key, value) -> files.put(key, decode(value)));
+                    .forEachEntry((key, value) -> files.put(
+                            key, new String(Base64.getDecoder().decode(value.asString()), StandardCharsets.UTF_8)));
         } else if (source.has("serviceAccountToken")) {
             files.put(
                     source.at("/serviceAccountToken/path").asString(),
@@ -43,21 +44,13 @@ record PodVolumes(ApiServer api, JsonNode pod) {
         return files;
     }
 
-    private static String decode(JsonNode base64) {
-        return new String(Base64.getDecoder().decode(base64.asString("")), StandardCharsets.UTF_8);
-    }
-
     private JsonNode data(String resource, JsonNode name) {
         return api.get("/api/v1/namespaces/%s/%s/%s".formatted(Manifests.namespace(pod), resource, name.asString()))
                 .get("data");
     }
 
-    /** The value that the {@code fieldRef} or {@code secretKeyRef} of a volume's item or of a variable selects. */
+    /** The value that the {@code fieldRef} of a volume's item or of a variable selects. */
     String field(JsonNode source) {
-        if (source.has("secretKeyRef")) {
-            return decode(data("secrets", source.at("/secretKeyRef/name"))
-                    .path(source.at("/secretKeyRef/key").asString()));
-        }
         return pod.requiredAt("/" + source.at("/fieldRef/fieldPath").asString().replace('.', '/'))
                 .asString();
     }
