@@ -23,7 +23,8 @@ final class PreviewLines {
         if (preview.problems().isEmpty()) {
             text.describe(preview);
         } else {
-            text.section("a reload would be refused", "", preview.problems(), problem -> new Line(Tone.BAD, problem));
+            text.section(
+                    "the configuration cannot be used", "", preview.problems(), problem -> new Line(Tone.BAD, problem));
         }
         return text.lines;
     }

@@ -71,7 +71,7 @@ final class ReloadCalls {
             return end(follow(report.guard()));
         }
         boolean unwatched = guard != null && !guard.equals("off");
-        return end(report, "the configuration is in force" + (unwatched ? "; the file has not changed" : ""));
+        return end(report, "the configuration is active" + (unwatched ? "; the file has not changed" : ""));
     }
 
     int rollBack(Map<String, Object> body) throws CommandFailure {

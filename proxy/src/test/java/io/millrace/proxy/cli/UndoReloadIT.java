@@ -112,7 +112,7 @@ class UndoReloadIT {
         assertThat(get(node, "/img", 0)).isEqualTo("one");
         assertThat(ctl(node, 0, "status")).contains("the active configuration differs from the file");
         node.edit(text + "nonsense: 1");
-        assertThat(ctl(node, 1, "reload --preview")).contains("a reload would be refused", "nonsense");
+        assertThat(ctl(node, 1, "reload --preview")).contains("the configuration cannot be used", "nonsense");
         node.edit(text);
         assertThat(ctl(node, 0, "reload --preview")).contains("differences: none");
         assertThat(ctl(node, 0, "status")).doesNotContain("differs");

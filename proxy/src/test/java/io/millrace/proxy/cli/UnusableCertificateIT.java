@@ -40,6 +40,7 @@ class UnusableCertificateIT {
             Files.writeString(directory.resolve("a.pem"), renewed.getCertificatePathPEM());
             Files.writeString(ca, "damaged");
 
+            assertThat(ctl(node, 1, "reload --preview")).contains("the configuration cannot be used", MISMATCH);
             assertThat(ctl(node, 0, "reload")).contains("warning: listener web", MISMATCH, "warning: pool app");
             JsonNode listed = node.json("/certificates").at("/certificates/0");
             assertThat(listed.path("state").asString()).isEqualTo("failing");

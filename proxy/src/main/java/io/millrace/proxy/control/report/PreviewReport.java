@@ -8,7 +8,7 @@ import org.jspecify.annotations.NullMarked;
 /** What a reload of the file would change, and what that would do. Each list has at most 200 items. */
 @NullMarked
 public record PreviewReport(
-        @JsonPropertyDescription("Why a reload would be refused; if there are any, the other lists are empty")
+        @JsonPropertyDescription("Why the configuration cannot be used; if there are any, the other lists are empty")
         List<String> problems,
 
         @JsonPropertyDescription("One line for each changed value, with *** for secrets")

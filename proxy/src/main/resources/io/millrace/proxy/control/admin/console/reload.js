@@ -56,7 +56,7 @@ function shiftOf({listener, kind, from, to, percent: share}) {
 /** The elements that show a response of `reload/preview`. */
 function previewOf({problems, differences, sampled, traffic, endpoints, sessions, needsUpgrade, notes}) {
   if (problems.length > 0) {
-    return section('A reload would be refused', '', problems.map((problem) => ['down', problem]));
+    return section('The configuration cannot be used', '', problems.map((problem) => ['down', problem]));
   }
   const optional = (title, rows) => rows.length > 0 ? section(title, '', rows) : [];
   return [
