@@ -68,6 +68,7 @@ final class DebianPackagesIT {
         }
         refuseAnOldJava(root);
         surviveAFailedClassArchive(root);
+        keepALinkToAnUnmountedFile(root);
         removeAndPurge(root);
     }
 
@@ -208,6 +209,12 @@ final class DebianPackagesIT {
         root.write("/fake java", "#!/bin/sh\necho 'openjdk version \"%s\"' >&2\n".formatted(version));
         root.shell().run("chmod +x '/fake java'");
         root.write("/etc/default/millrace", "MILLRACE_JAVA=\"/fake java\"\n");
+    }
+
+    private static void keepALinkToAnUnmountedFile(DebianRoot root) throws Exception {
+        root.shell().run("mv $1 /tmp/site.yaml; ln -s /mnt/site.yaml $1; dpkg --install /tmp/next.deb", CONFIG);
+        assertThat(root.file(CONFIG)).isSymbolicLink();
+        root.shell().run("mv /tmp/site.yaml $1", CONFIG);
     }
 
     private static void removeAndPurge(DebianRoot root) throws Exception {

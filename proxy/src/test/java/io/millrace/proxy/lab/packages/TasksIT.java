@@ -26,6 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(1800)
 final class TasksIT {
     private static final String BACKUP = "millrace-backup.tar.gz";
+    private static final String INSTALL = "sudo /opt/millrace-" + Versions.ofMillrace() + "/service/install";
     private static final String CLUSTER = """
             node: { name: "lb-${N}", workers: 1, warm-up: off }
             cluster: { bind: "127.0.0.${N}:7946", peers: [ 127.0.0.1:7946, 127.0.0.2:7946 ] }
@@ -100,6 +101,10 @@ final class TasksIT {
         }
         follow("INSTALL.md", "Install", "Check it");
         machine.run("systemctl is-active millrace; systemctl is-enabled millrace");
+        if (tarball) {
+            assertThat(machine.refused("sudo dpkg --install " + Packages.DEB.getFileName()))
+                    .contains("a tarball's service is installed");
+        }
     }
 
     private void putASiteBehindIt() throws Exception {
@@ -140,6 +145,7 @@ final class TasksIT {
         assertThat(machine.run("millrace ctl reload")).contains("is not that of the certificate");
         machine.run("install -m 600 first.key /etc/millrace/tls/shop.key");
         assertThat(machine.run("millrace ctl reload")).contains("permission denied", "the user millrace");
+        assertThat(machine.refused("sudo systemctl reload millrace")).contains("millrace.service");
         awaitCertificate("renewed");
 
         follow("CERTIFICATE.md", "If it fails");
@@ -172,6 +178,10 @@ final class TasksIT {
         assertThat(machine.get()).startsWith("10.0.0.");
         follow("FAIL-BACK.md", "If it fails");
         assertThat(machine.get()).startsWith("10.0.1.1");
+        follow("FAIL-BACK.md", "After a drain");
+        assertThat(machine.get()).startsWith("10.0.0.");
+        machine.run("millrace ctl drain shop/main");
+        assertThat(machine.get()).startsWith("10.0.1.1");
     }
 
     /** The node has a drained zone, and a file that was rolled back. */
@@ -187,6 +197,10 @@ final class TasksIT {
         assertThat(machine.run("ps -o pid= -u millrace || find /opt /usr -name 'millrace*'"))
                 .isEmpty();
         machine.run("test -s $1", CONFIG);
+        if (!tarball) {
+            machine.run("tar -xf $1 -C /opt", Packages.TARBALL.getFileName());
+            assertThat(machine.refused(INSTALL)).contains("purge the package");
+        }
     }
 
     private void restoreAlone() throws Exception {
@@ -218,6 +232,9 @@ final class TasksIT {
                 millrace ctl restore shop/10.0.0.1:8080 --address 127.0.0.2:9900
                 millrace ctl ban 203.0.113.7 --address 127.0.0.2:9900
                 """);
+        if (tarball) {
+            assertThat(machine.refused(INSTALL)).contains("runs Millrace outside millrace.service");
+        }
 
         follow("RESTORE-NODE.md", "Restore", "In a cluster");
         assertThat(machine.run("curl -sSf 127.0.0.1:9900/overrides")).doesNotContain("10.0.0.1:8080");
@@ -226,7 +243,8 @@ final class TasksIT {
 
     private void upgradeAndGoBack() throws Throwable {
         installThePreviousRelease();
-        follow("SITE.md", "Configure");
+        // 0.5.0 reports a reload in other words.
+        machine.terminal().follow(pages.read("SITE.md#Configure").replace("is active", "is in force"));
         machine.run("echo '# edited' >>/etc/default/millrace; millrace ctl maintain shop/10.0.0.2:8080");
         String service = "systemctl show -P InvocationID millrace; cat /etc/default/millrace " + CONFIG;
         String before = machine.run(service);
@@ -250,7 +268,7 @@ final class TasksIT {
                 .contains("Millrace 0.5.0", "10.0.0.2:8080: maintenance");
     }
 
-    /** The tarball had no service, so its user has adapted the package's unit. */
+    /** The tarball had no service, so its user has adapted the package's unit, with a relative path. */
     private void installThePreviousRelease() throws Exception {
         machine.run(tarball ? """
                 tar -xf millrace-0.5.0.tar -C /opt
@@ -259,16 +277,22 @@ final class TasksIT {
                 install -D -m 644 /srv/millrace.yaml /etc/millrace/millrace.yaml
                 sed 's,/usr/bin/millrace,/usr/local/bin/millrace,; s,/usr/share/millrace,/opt/millrace-0.5.0,' \\
                     /srv/millrace.service >/etc/systemd/system/millrace.service
+                sed -i 's,run /etc/,run ../../../etc/,' /etc/systemd/system/millrace.service
                 systemctl start millrace
                 """ : "apt-get install ./millrace_0.5.0_all.deb");
     }
 
     private void failToUpgradeTheTarball() throws Exception {
         machine.run("tar -xf millrace-*.tar.gz -C /opt; echo 'pigeon: on' >>$1", CONFIG);
-        assertThat(machine.refused("sudo /opt/millrace-" + Versions.ofMillrace() + "/service/install"))
-                .contains("pigeon");
+        assertThat(machine.refused(INSTALL)).contains("pigeon");
         assertThat(machine.run("readlink /usr/local/bin/millrace")).startsWith("/opt/millrace-0.5.0/");
         machine.run("sed -i /pigeon/d $1", CONFIG);
+
+        String editUnit =
+                "sed -i \"/^ExecStart=/s,$1,$2,\" /etc/systemd/system/millrace.service; systemctl daemon-reload";
+        machine.run(editUnit, "/usr/local", "/opt/millrace-0.5.0");
+        assertThat(machine.refused(INSTALL)).contains("would not use this version");
+        machine.run(editUnit, "/opt/millrace-0.5.0", "/usr/local");
     }
 
     private void onNewMachine(Executable steps) throws Throwable {
