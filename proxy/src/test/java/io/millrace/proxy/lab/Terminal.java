@@ -102,7 +102,7 @@ public final class Terminal implements AutoCloseable {
                     failed=0; trap 'failed=$?' ERR
                     { %s
                     } < /dev/null
-                    echo "exit code $failed"
+                    echo "exit code $(( $? ? $? : failed ))"
                     """.formatted(commands));
             input.flush();
         } catch (IOException e) {
