@@ -98,7 +98,7 @@ final class AccessFileIT {
     @Test
     @ExpectedLog({"RELOAD_ROLLED_BACK", "reload refused", "line 1"})
     void aChangedFileIsPreviewedReloadedAndRolledBackLikeTheConfiguration() throws Exception {
-        try (AdminNode node = start("", "access: { deny-file: list.txt }", "");
+        try (AdminNode node = start("#none", "access: { deny-file: list.txt }", "");
                 RawClient heavy = connect(node, "127.0.0.2");
                 RawClient other = connect(node, "127.0.0.3")) {
             assertThat(get(heavy, "")).isEqualTo(200);

@@ -116,13 +116,13 @@ final class AccessFileTest {
     }
 
     @Test
-    void aDenyFileThatWasTruncatedGetsAWarning() throws IOException {
+    void aDenyFileThatWasTruncatedIsRefused() throws IOException {
         Files.writeString(list, "# nobody\n");
         ConfigReader.Valid running = valid(ConfigReader.readFile(main));
         Files.writeString(list, "");
 
         assertThat(running.warnings()).isEmpty();
-        assertThat(valid(reread(running)).warnings()).singleElement().asString().contains("it denies nobody");
+        assertThat(problem(reread(running))).contains("it would deny nobody");
     }
 
     @ParameterizedTest

@@ -26,9 +26,13 @@ public final class LookAlikes {
     private static final Pattern PUNCTUATION = Pattern.compile("[" + QUOTES + DASHES + "]");
     private static final Pattern ANY = Pattern.compile("[" + SPACES + QUOTES + DASHES + "]");
 
-    /** Prose has apostrophes, and dashes between spaces. */
-    private static final Pattern NOT_PROSE =
-            Pattern.compile("[" + SPACES + "]|^[" + QUOTES + "]|(?<! )[" + DASHES + "]");
+    /**
+     * At an end of the value, or within ASCII text. Prose has apostrophes, dashes between spaces, French spaces before
+     * punctuation, and the spaces, joiners and dashes of other scripts.
+     */
+    private static final Pattern NOT_PROSE = Pattern.compile("^[" + SPACES + QUOTES + "]|[" + SPACES + "]$"
+            + "|(?<=\\p{ASCII})[" + SPACES + "](?=[" + SPACES + "]*+[\\p{ASCII}&&[^:;!?]])"
+            + "|(?<![ \\P{ASCII}])[" + DASHES + "]");
 
     /** A match of these two ends with the character, which is outside comments and quotes. */
     static final Pattern UNQUOTED_SPACE = unquoted(SPACES);
@@ -38,8 +42,8 @@ public final class LookAlikes {
     private LookAlikes() {}
 
     private static Pattern unquoted(String characters) {
-        return Pattern.compile(
-                "(?md)^(?:[^#\"'\\n" + characters + "]++|\"[^\"\\n]*+\"|'[^'\\n]*+')*+[" + characters + "]");
+        String quoted = "\"(?:[^\"\\\\\\n]++|\\\\.)*+\"|'(?:[^'\\\\\\n]++|\\\\.)*+'";
+        return Pattern.compile("(?md)^(?:[^#\"'\\n" + characters + "]++|" + quoted + ")*+[" + characters + "]");
     }
 
     /** Names the first one in a text; "" if it has none. */

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.io.StringReader;
 import java.util.Map;
 import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.composer.Composer;
 import org.snakeyaml.engine.v2.events.Event;
@@ -62,11 +61,10 @@ public final class YamlTree {
         } catch (MarkedYamlEngineException malformed) {
             Mark mark = malformed.getProblemMark().or(malformed::getContextMark).orElseGet(() -> markOf(text, 0));
             // If look-alikes alone break the syntax, the parser's message would only point at an innocent line.
-            if (LookAlikes.unquotedIn(text).isEmpty() || !isYaml(LookAlikes.replaced(text))) {
-                refuseFalseSpace(text, reading);
+            boolean isCause = !LookAlikes.unquotedIn(text).isEmpty() && isYaml(LookAlikes.replaced(text));
+            boolean isNamed = refuseFalseSpace(text, reading) || (isCause && refuseNear(mark, text, reading));
+            if (!isCause || !isNamed) {
                 reading.refuse(mark, malformed(malformed, mark, text));
-            } else if (!refuseFalseSpace(text, reading)) {
-                refuseFirst(LookAlikes.UNQUOTED, text, reading);
             }
         } catch (ReaderException character) {
             reading.refuse(markOf(text, character.getPosition()), notText(character.getCodePoint()));
@@ -176,11 +174,19 @@ public final class YamlTree {
      * copied from web pages has them, and they look right.
      */
     public static boolean refuseFalseSpace(String text, Reading reading) {
-        return refuseFirst(LookAlikes.UNQUOTED_SPACE, text, reading);
+        return refuseFirst(LookAlikes.UNQUOTED_SPACE.matcher(text), text, reading);
     }
 
-    private static boolean refuseFirst(Pattern lookAlike, String text, Reading reading) {
-        Matcher found = lookAlike.matcher(text);
+    /** Looks in the line of a syntax error and the one before. Quotes and dashes elsewhere are probably prose. */
+    private static boolean refuseNear(Mark mark, String text, Reading reading) {
+        int at = text.offsetByCodePoints(0, mark.getIndex());
+        int start = text.lastIndexOf('\n', text.lastIndexOf('\n', at - 1) - 1) + 1;
+        int end = text.indexOf('\n', at);
+        return refuseFirst(
+                LookAlikes.UNQUOTED.matcher(text).region(start, end < 0 ? text.length() : end), text, reading);
+    }
+
+    private static boolean refuseFirst(Matcher found, String text, Reading reading) {
         if (!found.find()) {
             return false;
         }

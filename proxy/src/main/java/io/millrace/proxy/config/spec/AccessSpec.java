@@ -71,11 +71,11 @@ public final class AccessSpec {
         }
         AccessFile denied = access.value().of(DENY_FILE);
         if (denied != null && denied.bytes().length == 0) {
-            reading.warn(
+            reading.refuse(
                     access.value().located(DENY_FILE).spot(),
                     Refused.printable(denied.path().toString())
-                            + ": empty, as after a failed download, so it denies nobody (expected: addresses, or a"
-                            + " comment if none is meant)");
+                            + ": empty, as after a failed download, so it would deny nobody (expected: addresses, or"
+                            + " a comment such as # none)");
         }
         List<Located<Cidr>> blocks =
                 new ArrayList<>(CrossChecks.present(access.value().items(ALLOW)));

@@ -35,6 +35,8 @@ final class LookAlikesTest {
             ‘hunter2’|left single quotation mark U+2018
             hunter2\u00a0|no-break space U+00A0
             hunter2\u200b|zero width space U+200B
+            hunter2 \u00a0a|no-break space U+00A0
+            hunter2é\u00a0|no-break space U+00A0
             hunter2–a|en dash U+2013 (expected: a hyphen)
             """)
     void freeTextGetsAWarningUnlessItIsQuoted(String value, String warning) {
@@ -47,7 +49,17 @@ final class LookAlikesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"We’re back soon", "Sorry – try “later”", "Büro"})
+    @ValueSource(
+            strings = {
+                "We’re back soon",
+                "Sorry – try “later”",
+                "Büro",
+                "Accès refusé\u00a0; «\u00a0privé\u00a0»",
+                "Erreur\u202f!",
+                "维护中——请稍后",
+                "メンテナンス\u3000実施中",
+                "می\u200cشود"
+            })
     void proseGetsNoWarning(String value) {
         assertThat(warnings(withHeader(value))).isEmpty();
     }
@@ -71,6 +83,18 @@ final class LookAlikesTest {
         assertThat(problems("listeners:\n  – name: web\n    bind: 80\n", Map.of()))
                 .containsExactly("t.yaml:2:3: en dash U+2013 (expected: a hyphen)");
         assertThat(problems("x-a: b – c\nlisteners: [\n", Map.of()))
+                .singleElement()
+                .asString()
+                .contains("not YAML");
+    }
+
+    @Test
+    void proseElsewhereIsNotBlamedForASyntaxError() {
+        String prose = "x-a: We’re back\nx-b: 1\n";
+
+        assertThat(problems(prose + "listeners:\n  – name: web\n    bind: 80\n", Map.of()))
+                .containsExactly("t.yaml:4:3: en dash U+2013 (expected: a hyphen)");
+        assertThat(problems(prose + "x-c: \"text”\n", Map.of()))
                 .singleElement()
                 .asString()
                 .contains("not YAML");

@@ -92,6 +92,12 @@ final class PastedSourceTest {
         assertThat(report(KEEPALIVED.replace("weight 2", "weight 2 ! don’t"))).isEqualTo("accepted");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"\"{\\\"error\\\": \\\"We’re closed\\\"}\"", "'L\\'accès est fermé\u00a0!'"})
+    void anEscapedQuoteDoesNotEndTheQuotes(String body) throws IOException {
+        assertThat(report(NGINX.replace("return 403", "return 403 " + body))).isEqualTo("accepted");
+    }
+
     @Test
     void theSyntaxIsDetectedDespiteThem() throws IOException {
         assertThat(report(NGINX.replace(' ', '\u00a0'))).contains("lb:1: no-break space U+00A0");
