@@ -60,7 +60,7 @@ class ConsoleClientsIT extends ConsoleSession {
         AdminNode node = open(zones.text("lb-1", ""));
         page.click("button", "Ban a client");
         browser.press("203.0.113" + Browser.TAB + "scraper" + Browser.ENTER);
-        page.awaitMatch(DIALOG + " [role=alert]", "address .expected");
+        page.awaitMatch(DIALOG + " [role=alert]", "address .203.0.113. .expected");
         page.inspect("ban-refused", DIALOG);
 
         page.type("#steer-address", "10.0.0.0/8\n");
