@@ -13,6 +13,8 @@ import io.millrace.proxy.testing.RawClient;
 import io.millrace.proxy.testing.RecordingBackend;
 import io.millrace.proxy.testing.ReservedPort;
 import io.millrace.proxy.testing.TestTransport;
+import io.millrace.proxy.traffic.client.ConnectionFilter;
+import io.millrace.proxy.traffic.client.Disconnectable;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -24,6 +26,8 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -234,5 +238,42 @@ class DrainNodeIT {
         ctl(lb(2), 0, "drain node:lb-1 --wait 30s");
         assertThat(ctl(lb(2), 0, "cluster")).containsPattern("lb-1 +no +- ").containsPattern("lb-2 +yes +127.0.0.1 ");
         assertThat(json(1, "/events").toString()).contains("ADDRESS_LOST");
+    }
+
+    @Test
+    void aConnectionThatWaitedInTheAcceptQueueWhenTheAddressMovedIsEndedToo() throws Exception {
+        start(1, "ha: { addresses: [ 127.0.0.1/8 ], vrrp: { interface: elsewhere0, router-id: 7 } }");
+        int port = lb(1).node().addresses("raw").getFirst().getPort();
+        LateClient late = new LateClient(new InetSocketAddress("127.0.0.1", port), new CompletableFuture<>());
+        lb(1).node().context().workers().onEach(worker -> worker.shared(LateClient.class, _ -> late));
+
+        try (RawClient open = relay("127.0.0.1")) {
+            ctl(lb(1), 0, "drain node:lb-1 --force");
+            open.ending();
+            try (RawClient queued = late.connected().get(30, TimeUnit.SECONDS)) {
+                queued.ending();
+            }
+        }
+        ctl(lb(1), 0, "drain node:lb-1 --force --wait 30s");
+    }
+
+    /** Connects while the worker ends its traffic for the first time, so the worker accepts it only afterwards. */
+    private record LateClient(InetSocketAddress address, CompletableFuture<RawClient> connected)
+            implements Disconnectable, AutoCloseable {
+
+        @Override
+        public int disconnect(ConnectionFilter filter) {
+            try {
+                if (!connected.isDone()) {
+                    connected.complete(RawClient.connect(address));
+                }
+            } catch (IOException e) {
+                connected.completeExceptionally(e);
+            }
+            return 0;
+        }
+
+        @Override
+        public void close() {}
     }
 }

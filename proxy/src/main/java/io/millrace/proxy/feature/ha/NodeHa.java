@@ -32,6 +32,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -77,6 +78,7 @@ final class NodeHa implements FeaturePart, RecoveryPart {
     private volatile Holders.View view = Holders.View.NONE;
     private volatile @Nullable String unreadyReason;
     private volatile @Nullable String suspension;
+    private volatile boolean disconnectFoundTraffic;
     private long startedNanos;
     private boolean awaitsPeers;
 
@@ -217,6 +219,10 @@ final class NodeHa implements FeaturePart, RecoveryPart {
         if (!running) {
             return;
         }
+        if (disconnectFoundTraffic && progress.phase() == Phase.DRAINED) {
+            // A busy worker opens more from its sockets' queues. Without VRRP the address stays, so these can finish.
+            disconnect(ip -> ha.instanceOf(ip) != null);
+        }
         long nowNanos = NanoClock.now();
         do {
             updateHeld();
@@ -276,10 +282,17 @@ final class NodeHa implements FeaturePart, RecoveryPart {
             }
             if (phase == Phase.DRAINED) {
                 // Their packets now go to another node, so they could only time out, with their backend connections.
-                var unused = ConnectionFilter.sentTo(ha::isVirtual).disconnect(node.workers());
+                disconnect(ha::isVirtual);
             }
         }
         return changed;
+    }
+
+    private void disconnect(Predicate<InetAddress> destination) {
+        disconnectFoundTraffic = false;
+        var unused = ConnectionFilter.sentTo(destination)
+                .disconnect(node.workers())
+                .thenAccept(ended -> disconnectFoundTraffic = ended > 0);
     }
 
     private DrainProgress.Facts facts(@Nullable Decision drain, long nowNanos) {
