@@ -102,11 +102,13 @@ final class ChannelListeningSocket extends ListeningSocket {
     private void awaitEmptyBacklog() {
         long most = handler.count.get() + backlog;
         long beganNanos = NanoClock.now();
+        // The time limit must not end the rounds that a full backlog needs.
+        int roundsOwed = backlog / channel.metadata().defaultMaxMessagesPerRead();
         int quietRounds = 0;
         while (quietRounds < ROUNDS_PER_ACCEPT
                 && channel.config().isAutoRead()
                 && handler.count.get() <= most
-                && NanoClock.now() - beganNanos < CLOSE_LIMIT_NANOS) {
+                && (roundsOwed-- > 0 || NanoClock.now() - beganNanos < CLOSE_LIMIT_NANOS)) {
             long before = handler.count.get();
             awaitRound();
             quietRounds = handler.count.get() == before ? quietRounds + 1 : 0;
