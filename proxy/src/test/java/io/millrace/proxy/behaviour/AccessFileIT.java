@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.millrace.proxy.config.value.IpLiteral;
 import io.millrace.proxy.control.admin.AdminNode;
+import io.millrace.proxy.net.loop.Transport;
 import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.CleanState;
 import io.millrace.proxy.testing.ExpectedLog;
+import io.millrace.proxy.testing.NotOn;
 import io.millrace.proxy.testing.RawClient;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -125,6 +127,9 @@ final class AccessFileIT {
     }
 
     @Test
+    @NotOn(
+            value = {Transport.NIO, Transport.IO_URING},
+            because = "an upgrade needs epoll")
     @ExpectedLog("RELOAD_ROLLED_BACK")
     void aRollbackAfterAnUpgradeReturnsToTheEarlierContent() throws Exception {
         AdminNode old = start("203.0.113.1", "", "access: { deny-file: list.txt }");
