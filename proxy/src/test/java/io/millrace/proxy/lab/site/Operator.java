@@ -9,7 +9,6 @@ import io.millrace.proxy.testing.Pace;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
-import tools.jackson.databind.JsonNode;
 
 /** Carries out events, and records how long they lasted. A node gets one command at a time. */
 record Operator(Site site, History history) {
@@ -22,6 +21,7 @@ record Operator(Site site, History history) {
             case FULL_DISK -> keepFull(event, site.node(event.target()).disk);
             case NEW_HEADERS, WRONG_PORT, WRONG_KEYS, WRONG_AUDIENCE, GUARDED_WRONG_PORT ->
                 reloadAndRollBack(event, site.node(event.target()));
+            case UPGRADE -> upgrade(event, site.node(event.target()));
             default -> command(event, site.node(event.target()));
         }
     }
@@ -54,8 +54,7 @@ record Operator(Site site, History history) {
     private void command(Event event, SiteNode node) throws Exception {
         synchronized (node) {
             boolean stops = event.kind() == Kind.RESTART || event.kind() == Kind.KILL;
-            boolean refused = event.kind() == Kind.UPGRADE && refusesUpgrade(node);
-            history.during(stops ? Kind.DOWN : refused ? Kind.REFUSED_UPGRADE : event.kind(), event.targets(), () -> {
+            history.during(stops ? Kind.DOWN : event.kind(), event.targets(), () -> {
                 switch (event.kind()) {
                     case RENEWAL ->
                         node.post("/certificates/renew", "{\"name\":\"" + SiteConfig.HOST + "\"}", 200, 202);
@@ -70,7 +69,6 @@ record Operator(Site site, History history) {
                         node.write(Kind.GOOD_RELOAD);
                         node.post("/reload", "{}", 200);
                     }
-                    case UPGRADE -> upgrade(node, refused);
                     case RESTART, KILL -> {
                         history.during(event.kind(), event.targets(), () -> node.stop(event.kind() == Kind.RESTART));
                         pause(event);
@@ -85,17 +83,28 @@ record Operator(Site site, History history) {
 
     /** A node rightly refuses an upgrade while a guard watches, or while it cannot store that the guard reverted. */
     private static boolean refusesUpgrade(SiteNode node) throws Exception {
-        JsonNode reload = node.get("/reload/status");
-        return reload.at("/guard/state").asString().equalsIgnoreCase("watching")
-                || (reload.required("fileDiffers").asBoolean()
+        return node.get("/reload/status").at("/guard/state").asString().equalsIgnoreCase("watching")
+                || (fileDiffers(node)
                         && node.get("/status").at("/state/problems").toString().contains("undone.json"));
     }
 
-    private static void upgrade(SiteNode node, boolean refused) throws Exception {
-        Shell.Result result = node.upgrade();
-        assertThat(result.exit())
-                .as("upgrade of %s: %s", node.name, result.output())
-                .isEqualTo(refused ? 1 : 0);
+    private static boolean fileDiffers(SiteNode node) throws Exception {
+        return node.get("/reload/status").required("fileDiffers").asBoolean();
+    }
+
+    private void upgrade(Event event, SiteNode node) throws Exception {
+        synchronized (node) {
+            boolean refusalDue = refusesUpgrade(node);
+            long fromMillis = history.nowMillis();
+            Shell.Result result = node.upgrade();
+            Kind kind = result.exit() == 0 ? Kind.UPGRADE : Kind.REFUSED_UPGRADE;
+            history.periods.add(new History.Period(kind, event.targets(), fromMillis, history.nowMillis()));
+            // The guard can revert before the command reaches the node. The successor must then ignore the file.
+            boolean revertedMeanwhile = refusalDue && kind == Kind.UPGRADE && fileDiffers(node);
+            assertThat(result.exit())
+                    .as("upgrade of %s: %s", node.name, result.output())
+                    .isEqualTo(refusalDue && !revertedMeanwhile ? 1 : 0);
+        }
     }
 
     private void reloadAndRollBack(Event event, SiteNode node) throws Exception {
