@@ -1,8 +1,11 @@
 package io.millrace.proxy.lab.soak;
 
+import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.lab.Configs;
 import io.millrace.proxy.node.Node;
+import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.concurrent.atomic.LongAdder;
 
 /** What happens to a node and its endpoints during a soak: reloads all the time, and now and then an endpoint dies and comes back. */
 final class Disturbance implements Runnable {
@@ -13,6 +16,7 @@ final class Disturbance implements Runnable {
     private final Node node;
     private final SoakSite site;
     private final SplittableRandom random;
+    private final Set<LongAdder> replays;
     private int steps;
     private int reloads;
     private int kills;
@@ -20,11 +24,21 @@ final class Disturbance implements Runnable {
     private SoakEndpoint dead;
     private int nextChange = 100;
 
-    Disturbance(SoakField field, Node node, SoakSite site, SplittableRandom random) {
+    /** @param replays gets the counter of every pool that the node has had */
+    Disturbance(SoakField field, Node node, SoakSite site, SplittableRandom random, Set<LongAdder> replays) {
         this.field = field;
         this.node = node;
         this.site = site;
         this.random = random;
+        this.replays = replays;
+        collectReplays();
+    }
+
+    /** The metrics lose a count when a reload removes its pool, or hands all its servers to a new one. */
+    private void collectReplays() {
+        for (Pool pool : node.context().active().pools()) {
+            replays.add(pool.counters().replays());
+        }
     }
 
     int reloads() {
@@ -76,6 +90,7 @@ final class Disturbance implements Runnable {
         boolean passing = field.addressOrNull("passing") != null;
         long start = System.nanoTime();
         node.reload(Configs.read(site.someConfig(random)));
+        collectReplays();
         reloads++;
         boolean removed = passing && field.addressOrNull("passing") == null;
         field.ledger().event(removed ? Ledger.PASSING_REMOVED : "reload", start);

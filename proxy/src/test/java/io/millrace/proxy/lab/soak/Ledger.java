@@ -176,8 +176,6 @@ final class Ledger {
                 .filter(struck -> struck.getValue() == Stage.READ)
                 .map(struck -> struckAndDone.get(struck.getKey()))
                 .filter(kind -> kind != null && kind.replayable)
-                // A reload may remove its pool, and that pool's count of replays with it.
-                .filter(kind -> kind != Kind.PASSING_GET)
                 .count();
     }
 

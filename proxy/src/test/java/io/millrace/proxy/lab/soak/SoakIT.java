@@ -13,9 +13,12 @@ import io.millrace.proxy.testing.OpenDescriptors;
 import io.millrace.proxy.testing.Stacks;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiFunction;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -50,6 +53,7 @@ final class SoakIT {
 
     private final Ledger ledger = new Ledger();
     private final SplittableRandom random = new SplittableRandom(SEED);
+    private final Set<LongAdder> replays = new HashSet<>();
     private SoakSite site;
     private Node node;
     private Disturbance disturbance;
@@ -85,7 +89,7 @@ final class SoakIT {
 
     private void load(int seconds) throws InterruptedException {
         SoakField field = new SoakField(node, ledger);
-        disturbance = new Disturbance(field, node, site, random.split());
+        disturbance = new Disturbance(field, node, site, random.split(), replays);
         List<Thread> threads = new ArrayList<>();
         clients(field)
                 .forEach(client ->
@@ -151,7 +155,7 @@ final class SoakIT {
     private void report(Rest first, Rest second) {
         System.out.println("soak: " + ledger.summary());
         System.out.println("soak: " + reloads + " reloads, " + kills + " kills that ended " + struck + " connections, "
-                + count("millrace.pool.replays") + " replays, " + count("millrace.pool.connect.failovers")
+                + replayed() + " replays, " + count("millrace.pool.connect.failovers")
                 + " connects that went to another endpoint");
         System.out.println("soak: at rest after half: " + first + "\nsoak: at rest at the end: " + second);
     }
@@ -165,7 +169,7 @@ final class SoakIT {
                         assertThat(ledger.done(kind)).as(kind.toString()).isPositive());
         assertThat(reloads).as("reloads").isPositive();
         assertThat(kills).as("kills").isPositive();
-        assertThat(count("millrace.pool.replays")).as("replays").isGreaterThanOrEqualTo(ledger.toBeReplayed());
+        assertThat(replayed()).as("replays").isGreaterThanOrEqualTo(ledger.toBeReplayed());
     }
 
     /** Strict clients use the listener "web" only, and no other client does. */
@@ -195,6 +199,10 @@ final class SoakIT {
                 .isNotEmpty()
                 .allSatisfy(gauge ->
                         assertThat(gauge.value()).as(gauge.getId().toString()).isZero());
+    }
+
+    private long replayed() {
+        return replays.stream().mapToLong(LongAdder::sum).sum();
     }
 
     private long count(String name, String... tags) {
