@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -244,7 +245,8 @@ class DrainNodeIT {
     void aConnectionThatWaitedInTheAcceptQueueWhenTheAddressMovedIsEndedToo() throws Exception {
         start(1, "ha: { addresses: [ 127.0.0.1/8 ], vrrp: { interface: elsewhere0, router-id: 7 } }");
         int port = lb(1).node().addresses("raw").getFirst().getPort();
-        LateClient late = new LateClient(new InetSocketAddress("127.0.0.1", port), new CompletableFuture<>());
+        InetSocketAddress virtual = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
+        LateClient late = new LateClient(virtual, new CompletableFuture<>());
         lb(1).node().context().workers().onEach(worker -> worker.shared(LateClient.class, _ -> late));
 
         try (RawClient open = relay("127.0.0.1")) {
