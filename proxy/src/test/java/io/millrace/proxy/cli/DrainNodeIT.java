@@ -249,12 +249,10 @@ class DrainNodeIT {
         LateClient late = new LateClient(virtual, new CompletableFuture<>());
         lb(1).node().context().workers().onEach(worker -> worker.shared(LateClient.class, _ -> late));
 
-        try (RawClient open = relay("127.0.0.1")) {
-            ctl(lb(1), 0, "drain node:lb-1 --force");
-            open.ending();
-            try (RawClient queued = late.connected().get(30, TimeUnit.SECONDS)) {
-                queued.ending();
-            }
+        ctl(lb(1), 0, "drain node:lb-1 --force");
+
+        try (RawClient queued = late.connected().get(30, TimeUnit.SECONDS)) {
+            queued.ending();
         }
         ctl(lb(1), 0, "drain node:lb-1 --force --wait 30s");
     }

@@ -28,11 +28,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -51,6 +51,9 @@ final class NodeHa implements FeaturePart, RecoveryPart {
 
     private static final String EVENT_POOL = "node:ha";
     private static final long STEP_MILLIS = 250;
+
+    /** How often a drained node ends its traffic again, because a busy worker opens more from its sockets' queues. */
+    private static final int REPEATED_DISCONNECTS = 20;
 
     /** A drained node that starts waits this long for the first report of a peer before it serves. */
     private static final long FIRST_REPORT_NANOS = TimeUnit.SECONDS.toNanos(3);
@@ -78,7 +81,8 @@ final class NodeHa implements FeaturePart, RecoveryPart {
     private volatile Holders.View view = Holders.View.NONE;
     private volatile @Nullable String unreadyReason;
     private volatile @Nullable String suspension;
-    private volatile boolean disconnectFoundTraffic;
+    private CompletableFuture<Integer> disconnect = CompletableFuture.completedFuture(0);
+    private int disconnectsLeft;
     private long startedNanos;
     private boolean awaitsPeers;
 
@@ -208,6 +212,7 @@ final class NodeHa implements FeaturePart, RecoveryPart {
     private void tick() {
         try {
             step();
+            repeatDisconnect();
         } catch (RuntimeException bug) {
             LOG.error("cannot follow the virtual addresses", bug);
         }
@@ -218,10 +223,6 @@ final class NodeHa implements FeaturePart, RecoveryPart {
     private synchronized void step() {
         if (!running) {
             return;
-        }
-        if (disconnectFoundTraffic && progress.phase() == Phase.DRAINED) {
-            // A busy worker opens more from its sockets' queues. Without VRRP the address stays, so these can finish.
-            disconnect(ip -> ha.instanceOf(ip) != null);
         }
         long nowNanos = NanoClock.now();
         do {
@@ -282,17 +283,20 @@ final class NodeHa implements FeaturePart, RecoveryPart {
             }
             if (phase == Phase.DRAINED) {
                 // Their packets now go to another node, so they could only time out, with their backend connections.
-                disconnect(ha::isVirtual);
+                disconnect = ConnectionFilter.sentTo(ha::isVirtual).disconnect(node.workers());
+                disconnectsLeft = REPEATED_DISCONNECTS;
             }
         }
         return changed;
     }
 
-    private void disconnect(Predicate<InetAddress> destination) {
-        disconnectFoundTraffic = false;
-        var unused = ConnectionFilter.sentTo(destination)
-                .disconnect(node.workers())
-                .thenAccept(ended -> disconnectFoundTraffic = ended > 0);
+    /** Only for VRRP addresses: the others stay on the machine, where new clients may still reach them. */
+    private synchronized void repeatDisconnect() {
+        if (running && progress.phase() == Phase.DRAINED && disconnectsLeft > 0 && disconnect.isDone()) {
+            disconnectsLeft--;
+            disconnect =
+                    ConnectionFilter.sentTo(ip -> ha.instanceOf(ip) != null).disconnect(node.workers());
+        }
     }
 
     private DrainProgress.Facts facts(@Nullable Decision drain, long nowNanos) {
