@@ -102,16 +102,18 @@ final class ChannelListeningSocket extends ListeningSocket {
     private void awaitEmptyBacklog() {
         long most = handler.count.get() + backlog;
         long beganNanos = NanoClock.now();
-        // The time limit must not end the rounds that a full backlog needs.
-        int roundsOwed = backlog / channel.metadata().defaultMaxMessagesPerRead();
+        // A round that accepts as many as it may has left others in the backlog, so the time limit waits for them.
+        int fullRound = channel.metadata().defaultMaxMessagesPerRead();
+        long accepted = 0;
         int quietRounds = 0;
         while (quietRounds < ROUNDS_PER_ACCEPT
                 && channel.config().isAutoRead()
                 && handler.count.get() <= most
-                && (roundsOwed-- > 0 || NanoClock.now() - beganNanos < CLOSE_LIMIT_NANOS)) {
+                && (accepted >= fullRound || NanoClock.now() - beganNanos < CLOSE_LIMIT_NANOS)) {
             long before = handler.count.get();
             awaitRound();
-            quietRounds = handler.count.get() == before ? quietRounds + 1 : 0;
+            accepted = handler.count.get() - before;
+            quietRounds = accepted == 0 ? quietRounds + 1 : 0;
         }
     }
 
