@@ -52,7 +52,7 @@ final class NodeHa implements FeaturePart, RecoveryPart {
     private static final String EVENT_POOL = "node:ha";
     private static final long STEP_MILLIS = 250;
 
-    /** How often a drained node ends its traffic again, because a busy worker opens more from its sockets' queues. */
+    /** How many times a drained node ends its traffic again: a busy worker opens more from its sockets' queues. */
     private static final int REPEATED_DISCONNECTS = 20;
 
     /** A drained node that starts waits this long for the first report of a peer before it serves. */
