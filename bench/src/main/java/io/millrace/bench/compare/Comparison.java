@@ -125,7 +125,7 @@ final class Comparison {
     private void prime(Study.OnRunning study, Map<Contender, Server> servers) {
         servers.forEach((contender, server) -> {
             if (study instanceof RequestsPerCpuSecond requests && study.suits(contender) && contender.runsOnJvm()) {
-                requests.load(lab, server, PRIME_SECONDS);
+                H2load.repeatAfterLateHandshake(progress, () -> requests.load(lab, server, PRIME_SECONDS));
             }
         });
     }
@@ -134,7 +134,7 @@ final class Comparison {
         servers.forEach((contender, server) -> {
             if (study.suits(contender)) {
                 progress.accept("warming up " + contender.name() + " for " + study.name());
-                study.warmUp(lab, contender, server);
+                H2load.repeatAfterLateHandshake(progress, () -> study.warmUp(lab, contender, server));
                 lab.discardLogs(contender);
             }
         });
@@ -158,7 +158,8 @@ final class Comparison {
                 return;
             }
             double loadAverage = Machine.loadAverage();
-            record(study, contender, round, study.measure(lab, server), loadAverage);
+            H2load.repeatAfterLateHandshake(
+                    progress, () -> record(study, contender, round, study.measure(lab, server), loadAverage));
             lab.discardLogs(contender);
         });
     }

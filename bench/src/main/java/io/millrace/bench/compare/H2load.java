@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
@@ -16,6 +17,30 @@ import org.jspecify.annotations.NullMarked;
 public record H2load(List<Integer> cores) {
     private static final Pattern REQUESTS = Pattern.compile("(\\d+) succeeded, (\\d+) failed");
     private static final Pattern BODY_BYTES = Pattern.compile("\\((\\d+)\\) data");
+    private static final int ATTEMPTS = 3;
+
+    /** h2load never stops a client whose handshake ends after the run, and then prints no result. */
+    static final class LateHandshake extends CannotCompare {
+        private static final long serialVersionUID = 1;
+
+        LateHandshake(int port, int seconds) {
+            super("h2load did not end, because a handshake on port " + port + " took longer than the run of " + seconds
+                    + " s (use an idle machine, or raise --seconds and --warmup)");
+        }
+    }
+
+    /** Repeats a step after a {@link LateHandshake}. The step must include its readings of CPU time. */
+    static void repeatAfterLateHandshake(Consumer<String> progress, Runnable step) {
+        for (int attempt = 1; attempt < ATTEMPTS; attempt++) {
+            try {
+                step.run();
+                return;
+            } catch (LateHandshake e) {
+                progress.accept("repeating a run: " + e.getMessage());
+            }
+        }
+        step.run();
+    }
 
     H2load(int core) {
         this(List.of(core));
@@ -48,7 +73,12 @@ public record H2load(List<Integer> cores) {
         }
         command.addAll(request.headerOptions());
         command.add((traffic.tls() ? "https" : "http") + "://127.0.0.1:" + port + request.path());
-        return Commands.output(seconds + 30L, Commands.pinned(cores, command));
+        try {
+            return Commands.output(seconds + 30L, Commands.pinned(cores, command));
+        } catch (CannotCompare e) {
+            boolean runWasOver = String.valueOf(e.getMessage()).contains("Stopped all clients");
+            throw runWasOver ? new LateHandshake(port, seconds) : e;
+        }
     }
 
     /** The bytes of all response bodies in a summary, including those that were unfinished at the end. */
