@@ -9,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 import java.util.stream.Collectors;
 
 /**
@@ -125,7 +126,7 @@ final class Comparison {
     private void prime(Study.OnRunning study, Map<Contender, Server> servers) {
         servers.forEach((contender, server) -> {
             if (study instanceof RequestsPerCpuSecond requests && study.suits(contender) && contender.runsOnJvm()) {
-                H2load.repeatAfterLateHandshake(progress, () -> requests.load(lab, server, PRIME_SECONDS));
+                repeatIfHung(study, contender, _ -> requests.load(lab, server, PRIME_SECONDS));
             }
         });
     }
@@ -134,7 +135,7 @@ final class Comparison {
         servers.forEach((contender, server) -> {
             if (study.suits(contender)) {
                 progress.accept("warming up " + contender.name() + " for " + study.name());
-                H2load.repeatAfterLateHandshake(progress, () -> study.warmUp(lab, contender, server));
+                repeatIfHung(study, contender, _ -> study.warmUp(lab, contender, server));
                 lab.discardLogs(contender);
             }
         });
@@ -158,10 +159,20 @@ final class Comparison {
                 return;
             }
             double loadAverage = Machine.loadAverage();
-            H2load.repeatAfterLateHandshake(
-                    progress, () -> record(study, contender, round, study.measure(lab, server), loadAverage));
+            repeatIfHung(study, contender, earlier -> {
+                Measured measured = study.measure(lab, server).withErrors(H2load.LateHandshake.ERROR, earlier);
+                record(study, contender, round, measured, loadAverage);
+            });
             lab.discardLogs(contender);
         });
+    }
+
+    private void repeatIfHung(Study study, Contender contender, IntConsumer step) {
+        Runnable beforeRepeat = () -> {
+            progress.accept(study.name() + ", " + contender.name() + ": " + H2load.LateHandshake.ERROR);
+            lab.discardLogs(contender);
+        };
+        H2load.repeatAfterLateHandshake(beforeRepeat, step);
     }
 
     private void measureFresh(List<Study.OnFresh> wanted, int round) {

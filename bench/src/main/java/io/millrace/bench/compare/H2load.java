@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
@@ -17,29 +17,36 @@ import org.jspecify.annotations.NullMarked;
 public record H2load(List<Integer> cores) {
     private static final Pattern REQUESTS = Pattern.compile("(\\d+) succeeded, (\\d+) failed");
     private static final Pattern BODY_BYTES = Pattern.compile("\\((\\d+)\\) data");
-    private static final int ATTEMPTS = 3;
+    private static final int MAX_REPEATS = 2;
 
     /** h2load never stops a client whose handshake ends after the run, and then prints no result. */
     static final class LateHandshake extends CannotCompare {
         private static final long serialVersionUID = 1;
 
-        LateHandshake(int port, int seconds) {
-            super("h2load did not end, because a handshake on port " + port + " took longer than the run of " + seconds
-                    + " s (use an idle machine, or raise --seconds and --warmup)");
+        /** The key in a result's errors that counts the attempts before it. */
+        static final String ERROR = "late handshake, run repeated";
+
+        LateHandshake(String failure) {
+            super("h2load did not end after its run, probably because a handshake was still under way"
+                    + " (use an idle machine or longer runs): " + failure);
         }
     }
 
-    /** Repeats a step after a {@link LateHandshake}. The step must include its readings of CPU time. */
-    static void repeatAfterLateHandshake(Consumer<String> progress, Runnable step) {
-        for (int attempt = 1; attempt < ATTEMPTS; attempt++) {
+    /**
+     * Repeats a step after a {@link LateHandshake}.
+     *
+     * @param step takes the number of earlier attempts, and must include its readings of CPU time
+     */
+    static void repeatAfterLateHandshake(Runnable beforeRepeat, IntConsumer step) {
+        for (int earlier = 0; earlier < MAX_REPEATS; earlier++) {
             try {
-                step.run();
+                step.accept(earlier);
                 return;
-            } catch (LateHandshake e) {
-                progress.accept("repeating a run: " + e.getMessage());
+            } catch (LateHandshake _) {
+                beforeRepeat.run();
             }
         }
-        step.run();
+        step.accept(MAX_REPEATS);
     }
 
     H2load(int core) {
@@ -76,8 +83,8 @@ public record H2load(List<Integer> cores) {
         try {
             return Commands.output(seconds + 30L, Commands.pinned(cores, command));
         } catch (CannotCompare e) {
-            boolean runWasOver = String.valueOf(e.getMessage()).contains("Stopped all clients");
-            throw runWasOver ? new LateHandshake(port, seconds) : e;
+            String failure = String.valueOf(e.getMessage());
+            throw traffic.tls() && failure.contains("Stopped all clients") ? new LateHandshake(failure) : e;
         }
     }
 

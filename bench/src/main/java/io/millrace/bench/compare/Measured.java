@@ -14,6 +14,15 @@ record Measured(Map<Figure, Double> figures, Map<String, Long> errors) {
         return new Measured(all, errors);
     }
 
+    Measured withErrors(String kind, long count) {
+        if (count == 0) {
+            return this;
+        }
+        Map<String, Long> all = new LinkedHashMap<>(errors);
+        all.put(kind, count);
+        return new Measured(figures, all);
+    }
+
     /** Figures without an error. */
     static Measured of(Map<Figure, Double> figures) {
         return new Measured(figures, Map.of());

@@ -13,8 +13,9 @@ import java.io.InputStreamReader;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -25,42 +26,42 @@ class H2loadIT {
     private static final byte[] RESPONSE = "HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok".getBytes(US_ASCII);
 
     private final H2load h2load = new H2load(Cores.allowed().getFirst());
-    private final List<String> progress = new ArrayList<>();
+    private final AtomicInteger repeats = new AtomicInteger();
 
     @Test
     @Timeout(180)
     void aRunWithAHandshakeAfterItsEndIsRepeated() throws Exception {
-        List<Load> loads = new ArrayList<>();
+        Map<Integer, Load> loads = new HashMap<>();
         try (ServerSocket listener = tlsListener()) {
             Thread.startVirtualThread(() -> holdSecondHandshakeUntilFirstClientLeaves(listener));
-            Traffic traffic = new Traffic("http1", true, 2, 1);
 
             H2load.repeatAfterLateHandshake(
-                    progress::add,
-                    () -> loads.add(h2load.run(traffic, BrowserRequest.repeated(), listener.getLocalPort(), 3)));
+                    repeats::incrementAndGet, earlier -> loads.put(earlier, run(2, listener.getLocalPort())));
         }
 
-        assertThat(progress).singleElement().asString().contains("repeating", "longer than the run of 3 s");
-        assertThat(loads).singleElement().matches(load -> load.completed() > 0);
+        assertThat(repeats).hasValue(1);
+        assertThat(loads).containsOnlyKeys(1);
+        assertThat(loads.values()).allMatch(load -> load.completed() > 0);
     }
 
     @Test
     void theRepeatsEndWithTheCause() {
-        assertThatThrownBy(() -> H2load.repeatAfterLateHandshake(progress::add, () -> {
-                    throw new H2load.LateHandshake(443, 1);
+        assertThatThrownBy(() -> H2load.repeatAfterLateHandshake(repeats::incrementAndGet, _ -> {
+                    throw new H2load.LateHandshake("the output");
                 }))
-                .hasMessageContaining("raise --seconds");
-        assertThat(progress).hasSize(2);
+                .hasMessageContainingAll("handshake", "the output");
+        assertThat(repeats).hasValue(2);
     }
 
     @Test
     void otherFailuresAreNotRepeated() {
-        Traffic noClients = new Traffic("http1", true, 0, 1);
-
-        assertThatThrownBy(() -> H2load.repeatAfterLateHandshake(
-                        progress::add, () -> h2load.run(noClients, BrowserRequest.repeated(), 0, 1)))
+        assertThatThrownBy(() -> H2load.repeatAfterLateHandshake(repeats::incrementAndGet, _ -> run(0, 0)))
                 .isExactlyInstanceOf(CannotCompare.class);
-        assertThat(progress).isEmpty();
+        assertThat(repeats).hasValue(0);
+    }
+
+    private Load run(int clients, int port) {
+        return h2load.run(new Traffic("http1", true, clients, 1), BrowserRequest.repeated(), port, 3);
     }
 
     private static ServerSocket tlsListener() throws Exception {
