@@ -147,7 +147,11 @@ class ChartIT {
             jvmOptions: -Xss1m                            | -XX:MaxRAMPercentage=60 -XX:MaxDirectMemorySize=256m -Xss1m
             """)
     void theHeapAndTheDirectMemoryFollowTheLimit(String values, String options) throws Exception {
-        assertThat(render(values).get("Deployment/edge").findValue("env").findValuesAsString("value"))
+        JsonNode variables = render(values).get("Deployment/edge").findValue("env");
+
+        assertThat(variables.values())
+                .filteredOn(variable -> variable.get("name").asString().equals("MILLRACE_JVM_OPTS"))
+                .map(variable -> variable.get("value").asString())
                 .containsExactly(options);
     }
 
