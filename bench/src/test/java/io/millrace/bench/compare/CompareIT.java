@@ -67,7 +67,7 @@ class CompareIT {
                 .filteredOn(run -> run.figures().containsKey(Figure.PER_CPU_SECOND.key()))
                 .allSatisfy(run -> {
                     assertThat(run.value(Figure.PER_SECOND)).as(run.toString()).isPositive();
-                    assertThat(run.errors().keySet()).as(run.toString()).isSubsetOf(H2load.LateHandshake.ERROR);
+                    assertThat(run.errors()).as(run.toString()).isEmpty();
                 });
         assertThat(out.toString())
                 .contains(Studies.named(studies).stream().map(Study::title).toList());
